@@ -1,7 +1,7 @@
 package io.distlock.diagnostics;
 
+import io.distlock.concurrent.Stages;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -60,8 +60,7 @@ public final class BackgroundJob {
 
     /** Records a failed run with the message of its exception, which is logged in full at DEBUG level. */
     public void failed(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Stages.cause(failure);
         log.debug(problem, cause);
         failed(String.valueOf(cause.getMessage()).replaceAll("\\s+", " "));
     }

@@ -8,7 +8,6 @@ public final class Printable {
 
     private static final int LENGTH_MAX = 80;
     private static final int FAILURE_LENGTH_MAX = 500;
-    private static final int CAUSES_MAX = 20;
 
     private Printable() {}
 
@@ -38,10 +37,7 @@ public final class Printable {
 
     /** What a failure says, what the first of its causes says, and where that was thrown, unless that is inside the JDK. */
     public static String of(Throwable failure) {
-        Throwable first = failure;
-        for (int i = 0; i < CAUSES_MAX && first.getCause() != null; i++) {
-            first = first.getCause();
-        }
+        Throwable first = CauseChain.rootOf(failure);
         String text = of(failure.toString(), FAILURE_LENGTH_MAX);
         if (first != failure) {
             text += ", caused by " + of(first.toString(), FAILURE_LENGTH_MAX);

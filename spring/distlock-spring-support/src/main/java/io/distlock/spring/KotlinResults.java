@@ -5,7 +5,6 @@ import io.distlock.diagnostics.catalog.AnnotationProblem;
 import java.lang.reflect.Method;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
@@ -51,10 +50,7 @@ public final class KotlinResults {
         }
     }
 
-    private static boolean isLazy(@Nullable Class<?> type) {
-        return type != null
-                && (LAZY.contains(type.getName())
-                        || isLazy(type.getSuperclass())
-                        || Stream.of(type.getInterfaces()).anyMatch(KotlinResults::isLazy));
+    private static boolean isLazy(Class<?> type) {
+        return Supertypes.include(type, LAZY::contains);
     }
 }

@@ -152,13 +152,8 @@ public final class LateShutdown implements DisposableBean {
     }
 
     private static boolean hasUsedType(@Nullable Object bean) {
-        return bean != null && isUsedType(ClassUtils.getUserClass(bean));
-    }
-
-    private static boolean isUsedType(@Nullable Class<?> type) {
-        return type != null
-                && (USED_TYPES.stream().anyMatch(type.getName()::startsWith)
-                        || isUsedType(type.getSuperclass())
-                        || Arrays.stream(type.getInterfaces()).anyMatch(LateShutdown::isUsedType));
+        return bean != null
+                && Supertypes.include(ClassUtils.getUserClass(bean), name -> USED_TYPES.stream()
+                        .anyMatch(name::startsWith));
     }
 }

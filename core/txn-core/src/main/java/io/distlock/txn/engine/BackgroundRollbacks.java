@@ -1,5 +1,6 @@
 package io.distlock.txn.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.BranchId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -70,13 +71,7 @@ final class BackgroundRollbacks {
                 : CompletableFuture.failedFuture(
                         new TimeoutException("The rollback of %s waited more than %s for earlier ones"
                                 .formatted(request.branch(), waitMax)));
-        var unused = call.whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        request.result().complete(null);
-                    } else {
-                        request.result().completeExceptionally(failure);
-                    }
-                })
+        var unused = call.whenComplete(Stages.completing(request.result()))
                 .whenCompleteAsync((done, failure) -> runNext(), executor);
     }
 

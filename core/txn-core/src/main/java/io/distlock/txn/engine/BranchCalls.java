@@ -23,9 +23,7 @@ public interface BranchCalls {
     Set<String> participants();
 
     /** Whether a participant can be enlisted. That includes those that never prepare. */
-    default boolean knows(String participant) {
-        return participants().contains(participant);
-    }
+    boolean knows(String participant);
 
     /** Whether the participant can commit a branch that was not prepared. */
     boolean isOnePhase(String participant);
@@ -40,24 +38,18 @@ public interface BranchCalls {
     CompletionStage<Void> rollback(BranchId branch);
 
     /** As {@link #rollback}, for a participant that may be unavailable. May wait or fail without a call, to keep threads free for others. */
-    default CompletionStage<Void> rollbackInBackground(BranchId branch) {
-        return rollback(branch);
-    }
+    CompletionStage<Void> rollbackInBackground(BranchId branch);
 
-    /** Rolls a branch back when its participant is available again, unless it is left to recovery, as by default. Does not block. */
-    default void rollbackLater(BranchId branch) {}
+    /** Rolls a branch back when its participant is available again, unless it is left to recovery. Does not block. */
+    void rollbackLater(BranchId branch);
 
     /** See {@link io.distlock.txn.spi.TransactionParticipant#obey}. */
-    default CompletionStage<Void> obey(BranchId branch, Decision decision) {
-        return decision == Decision.COMMIT ? commit(branch) : rollback(branch);
-    }
+    CompletionStage<Void> obey(BranchId branch, Decision decision);
 
     CompletionStage<BranchStatus> status(BranchId branch);
 
     /** See {@link io.distlock.txn.spi.TransactionParticipant#hasCommitted}. */
-    default CompletionStage<Boolean> hasCommitted(BranchId branch) {
-        return status(branch).thenApply(BranchStatus.COMMITTED::equals);
-    }
+    CompletionStage<Boolean> hasCommitted(BranchId branch);
 
     /**
      * Chooses the branches that the thread which waits for the transaction calls itself, with {@link #onThisThread}; the others are called
@@ -65,12 +57,10 @@ public interface BranchCalls {
      *
      * @param branches all that are to be called now
      */
-    default Set<BranchId> forWaitingThread(List<BranchId> branches) {
-        return Set.of();
-    }
+    Set<BranchId> forWaitingThread(List<BranchId> branches);
 
     /** See {@link io.distlock.txn.spi.TransactionParticipant#undecided}; of branches that were prepared by {@link #onThisThread}. */
-    default void undecided(BranchId branch) {}
+    void undecided(BranchId branch);
 
     /**
      * Runs a task whose first call is made by this thread before it returns, and cut off when its time is over. Only for branches that
@@ -78,47 +68,29 @@ public interface BranchCalls {
      *
      * @param limit for the call, if it is shorter than the usual one
      */
-    default void onThisThread(Duration limit, Runnable task) {
-        task.run();
-    }
+    void onThisThread(Duration limit, Runnable task);
 
     /** See {@link io.distlock.txn.spi.TransactionParticipant#overdue}. */
-    default void overdue(BranchId branch) {}
+    void overdue(BranchId branch);
 
     /** Runs what may block for a while, and what nobody waits for. */
-    default void later(Runnable task) {
-        task.run();
-    }
+    void later(Runnable task);
 
     /** See {@link io.distlock.txn.spi.TransactionParticipant#inDoubt(int)}. */
     CompletionStage<List<InDoubtBranch>> inDoubt(String participant, int limit);
 
     /** See {@link io.distlock.txn.spi.TransactionParticipant#inDoubt(String, Optional, int)}. */
-    default CompletionStage<List<InDoubtBranch>> inDoubt(
-            String participant, String log, Optional<BranchId> after, int limit) {
-        return inDoubt(participant, BranchesBelow.LOOKED_AT_MAX)
-                .thenApply(doubts -> InDoubtBranch.page(doubts, log, after, limit));
-    }
+    CompletionStage<List<InDoubtBranch>> inDoubt(String participant, String log, Optional<BranchId> after, int limit);
 
     /** See {@link io.distlock.txn.spi.TransactionParticipant#below}. */
-    default CompletionStage<BranchesBelow> below(String participant, TransactionId transaction, String branch) {
-        return inDoubt(participant, BranchesBelow.LOOKED_AT_MAX)
-                .thenApply(doubts -> BranchesBelow.among(doubts, transaction, branch));
-    }
+    CompletionStage<BranchesBelow> below(String participant, TransactionId transaction, String branch);
 
     /** As {@link #below}, but may fail early while other such reads are waiting for a slow store. */
-    default CompletionStage<BranchesBelow> belowUnlessSlow(
-            String participant, TransactionId transaction, String branch) {
-        return below(participant, transaction, branch);
-    }
+    CompletionStage<BranchesBelow> belowUnlessSlow(String participant, TransactionId transaction, String branch);
 
     /** See {@link io.distlock.txn.spi.TransactionParticipant#branchStore}. */
-    default Object branchStore(String participant) {
-        return participant;
-    }
+    Object branchStore(String participant);
 
     /** See {@link io.distlock.txn.spi.TransactionParticipant#storeIdentity}. */
-    default Optional<String> storeIdentity(String participant) {
-        return Optional.empty();
-    }
+    Optional<String> storeIdentity(String participant);
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionId;
@@ -434,13 +435,7 @@ public final class ParticipantCalls implements BranchCalls {
                 } finally {
                     inCall.remove(); // what the answer leads to is no part of the call
                 }
-                result.whenComplete((value, failure) -> {
-                    if (failure == null) {
-                        answer.complete(value);
-                    } else {
-                        answer.completeExceptionally(failure);
-                    }
-                });
+                result.whenComplete(Stages.completing(answer));
             });
             ScheduledFuture<?> limit = timer.schedule(
                     () -> {

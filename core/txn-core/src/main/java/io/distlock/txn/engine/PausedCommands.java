@@ -1,12 +1,12 @@
 package io.distlock.txn.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.spi.Decision;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
@@ -127,8 +127,7 @@ final class PausedCommands {
         }
 
         private CompletionStage<Boolean> hasEndedEarly() {
-            return early.handle((done, failure) -> failure == null
-                    || endsPause.test(failure instanceof CompletionException ? failure.getCause() : failure));
+            return early.handle((done, failure) -> failure == null || endsPause.test(Stages.cause(failure)));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.spi.HeuristicException;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -98,9 +98,7 @@ final class RemainingRollbacks {
     }
 
     static boolean hasEnded(@Nullable Throwable failure) {
-        return failure == null
-                || (failure instanceof CompletionException ? failure.getCause() : failure)
-                        instanceof HeuristicException;
+        return failure == null || Stages.cause(failure) instanceof HeuristicException;
     }
 
     private synchronized List<BranchId> branches() {

@@ -1,5 +1,6 @@
 package io.distlock.txn.engine;
 
+import io.distlock.diagnostics.CauseChain;
 import io.distlock.diagnostics.DefaultAction;
 import io.distlock.diagnostics.Problem;
 import io.distlock.diagnostics.Problems;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports the problems of one transaction. A rejection marks it as rollback-only, because the application may catch it. Thread-safe. */
 public final class TransactionProblems {
-
-    private static final int CAUSES_MAX = 20;
 
     private final Transaction transaction;
     private final Set<Problem> rejected = new CopyOnWriteArraySet<>();
@@ -82,8 +81,7 @@ public final class TransactionProblems {
     public void countRejections() {
         Optional<Throwable> thrown = TransactionDetails.of(transaction).exception();
         Stream.concat(thrown.stream(), transaction.rollbackCause().stream())
-                .flatMap(failure -> Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
-                        .limit(CAUSES_MAX))
+                .flatMap(CauseChain::of)
                 .flatMap(cause -> Rejection.problemOf(cause).stream())
                 .filter(problem -> problem.definition().defaultAction() == DefaultAction.ALWAYS_REJECTED)
                 .distinct()

@@ -1,5 +1,6 @@
 package io.distlock.txn.history;
 
+import io.distlock.diagnostics.CauseChain;
 import io.distlock.diagnostics.Printable;
 import io.distlock.txn.DistributedTransactionException;
 import io.distlock.txn.conflict.Failure;
@@ -18,7 +19,6 @@ import java.util.stream.Stream;
 final class Causes {
 
     private static final int TEXT_LENGTH_MAX = 500;
-    private static final int DEPTH_MAX = 20;
 
     /** The messages of HTTP clients quote URLs, whose user and query can contain credentials. */
     private static final Pattern URL = Pattern.compile("(://)(?:[^\\s/?@]*+@)?([^\\s?\"]*+)(?:\\?[^\\s\"\\]]*+)?");
@@ -49,7 +49,7 @@ final class Causes {
     /** Describes an exception by its root cause, followed by what the outermost exception adds. */
     static String of(Throwable failure) {
         try {
-            return URL.matcher(describe(failure, rootOf(failure))).replaceAll("$1$2");
+            return URL.matcher(describe(failure, CauseChain.rootOf(failure))).replaceAll("$1$2");
         } catch (RuntimeException | StackOverflowError e) { // getMessage() can print a lazy or cyclic entity
             return failure.getClass().getName();
         }
@@ -60,14 +60,14 @@ final class Causes {
         List<String> clauses = new ArrayList<>();
         Set<Throwable> roots = Collections.newSetFromMap(new IdentityHashMap<>());
         first.ifPresent(failure -> {
-            roots.add(rootOf(failure));
+            roots.add(CauseChain.rootOf(failure));
             clauses.add(of(failure));
         });
         if (first.filter(RemoteCallException.class::isInstance).isEmpty()) { // that exception describes the call
             call.map(Failure::cause).ifPresent(clauses::add);
         }
         for (Throwable failure : others.toList()) {
-            Throwable root = rootOf(failure);
+            Throwable root = CauseChain.rootOf(failure);
             if (roots.add(root) && !(call.isPresent() && details.isVote(root))) {
                 clauses.add(
                         call.isPresent() && isErrorResponse(root)
@@ -97,14 +97,6 @@ final class Causes {
                 .map(quote -> outer.substring(0, outer.length() - quote.length()))
                 .orElse(outer);
         return printable(inner) + "; reported as " + printable(added);
-    }
-
-    private static Throwable rootOf(Throwable failure) {
-        Throwable root = failure;
-        for (int depth = 0; depth < DEPTH_MAX && root.getCause() != null; depth++) {
-            root = root.getCause();
-        }
-        return root;
     }
 
     private static boolean isErrorResponse(Throwable failure) {

@@ -1,5 +1,5 @@
 /**
- * What the decision logs share: the form of a record. Each log is a package below.
+ * What the decision logs share: the form of a record, and the handling of arguments, listeners and batches. Each log is a package below.
  *
  * <p>Internal: all of it may change.
  */

@@ -1,5 +1,6 @@
 package io.distlock.txn.recovery;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Heuristic;
@@ -16,10 +17,8 @@ import io.distlock.txn.spi.HeuristicException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,16 +90,11 @@ final class BranchNotifier {
         if (!failures.admit(branch)) {
             return CompletableFuture.completedFuture(Response.DEFERRED);
         }
-        CompletionStage<Void> call;
-        try {
-            call = decision == Decision.COMMIT
-                    ? setup.calls().commit(branch)
-                    : setup.calls().rollback(branch);
-        } catch (RuntimeException e) {
-            call = CompletableFuture.failedFuture(e);
-        }
+        CompletionStage<Void> call = Stages.start(() -> decision == Decision.COMMIT
+                ? setup.calls().commit(branch)
+                : setup.calls().rollback(branch));
         return call.handle((done, thrown) -> {
-                    Throwable failure = cause(thrown);
+                    Throwable failure = thrown == null ? null : Stages.cause(thrown);
                     if (failure == null) {
                         failures.succeeded(branch);
                         setup.probe().reached(Point.RECOVERY_BRANCH_TOLD, branch.transaction());
@@ -158,9 +152,5 @@ final class BranchNotifier {
 
     private Instant wallClock() {
         return setup.runtime().wallClock().instant();
-    }
-
-    static @Nullable Throwable cause(@Nullable Throwable thrown) {
-        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.recovery;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.EngineSetup;
@@ -11,7 +12,6 @@ import io.distlock.txn.spi.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -226,7 +226,7 @@ final class ForeignLogRecovery {
                                 commands.add(resolver.tell(doubt, resolution).toCompletableFuture()));
                     })
                     .exceptionallyCompose(failure -> {
-                        staysInDoubt(doubt, Objects.requireNonNull(BranchNotifier.cause(failure)));
+                        staysInDoubt(doubt, Stages.cause(failure));
                         return done();
                     });
         }

@@ -1,5 +1,6 @@
 package io.distlock.txn.spi;
 
+import io.distlock.diagnostics.CauseChain;
 import io.distlock.txn.DecisionLogException;
 import java.util.Optional;
 
@@ -7,7 +8,6 @@ import java.util.Optional;
 public final class CopiedLogException extends DecisionLogException {
 
     private static final long serialVersionUID = 1L;
-    private static final int CAUSES_MAX = 20;
 
     public CopiedLogException(String message) {
         super(message);
@@ -15,13 +15,6 @@ public final class CopiedLogException extends DecisionLogException {
 
     /** Finds this exception in a failure or among its causes. */
     public static Optional<CopiedLogException> in(Throwable failure) {
-        Throwable cause = failure;
-        for (int i = 0; i < CAUSES_MAX && cause != null; i++) {
-            if (cause instanceof CopiedLogException copied) {
-                return Optional.of(copied);
-            }
-            cause = cause.getCause();
-        }
-        return Optional.empty();
+        return CauseChain.of(failure, CopiedLogException.class).findFirst();
     }
 }

@@ -17,7 +17,7 @@ final class BranchScope {
     private BranchScope() {}
 
     static String of(Connection connection) throws SQLException {
-        if (!isPostgres(connection)) {
+        if (!DatabaseProduct.POSTGRESQL.isBehind(connection)) {
             return String.valueOf(connection.getCatalog());
         }
         try (Statement statement = connection.createStatement();
@@ -31,9 +31,5 @@ final class BranchScope {
             }
             return String.valueOf(connection.getCatalog());
         }
-    }
-
-    static boolean isPostgres(Connection connection) throws SQLException {
-        return DatabaseProduct.POSTGRESQL.isBehind(connection);
     }
 }

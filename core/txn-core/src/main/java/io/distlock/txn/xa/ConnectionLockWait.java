@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.CauseChain;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.SqlFailure;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionLockWait {
 
-    private static final int CAUSES_MAX = 20;
     private static final int MYSQL_LOCK_WAIT_TIMEOUT = 1205;
     private static final String SHOW_LOCK_TIMEOUT = "SHOW lock_timeout";
 
@@ -36,7 +36,7 @@ public final class ConnectionLockWait {
     }
 
     static boolean isSupported(Connection connection) throws SQLException {
-        return isPostgres(connection) || isMySql(connection);
+        return DatabaseProduct.POSTGRESQL.isBehind(connection) || DatabaseProduct.MYSQL.isBehind(connection);
     }
 
     /** Sends nothing if the same or a shorter limit has been applied. Does nothing on other databases. */
@@ -45,9 +45,9 @@ public final class ConnectionLockWait {
         if (current != null && current.compareTo(limit) <= 0) {
             return;
         }
-        if (isPostgres(connection)) {
+        if (DatabaseProduct.POSTGRESQL.isBehind(connection)) {
             limitPostgres(limit);
-        } else if (isMySql(connection)) {
+        } else if (DatabaseProduct.MYSQL.isBehind(connection)) {
             limitMySql(limit);
         }
         applied = limit;
@@ -110,7 +110,10 @@ public final class ConnectionLockWait {
      */
     static void explain(
             Transaction transaction, Duration limit, Duration elapsed, Throwable failure, List<BranchId> earlierCalls) {
-        SQLException timeout = lockTimeoutIn(failure);
+        SQLException timeout = CauseChain.of(failure, SQLException.class)
+                .filter(sql -> SqlFailure.of(sql) == SqlFailure.LOCK_TIMEOUT)
+                .findFirst()
+                .orElse(null);
         if (timeout == null || elapsed.compareTo(limit.dividedBy(2)) < 0) {
             return;
         }
@@ -131,17 +134,6 @@ public final class ConnectionLockWait {
         }
     }
 
-    private static @Nullable SQLException lockTimeoutIn(Throwable failure) {
-        Throwable cause = failure;
-        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-            if (cause instanceof SQLException sql && SqlFailure.of(sql) == SqlFailure.LOCK_TIMEOUT) {
-                return sql;
-            }
-            cause = cause.getCause();
-        }
-        return null;
-    }
-
     /** SHOW uses the largest unit that gives a whole number, and none for zero. */
     private static Duration parse(String shown) {
         if (shown.equals("0")) {
@@ -155,14 +147,6 @@ public final class ConnectionLockWait {
             case "d" -> Duration.ofDays(amount);
             default -> Duration.ofMillis(amount);
         };
-    }
-
-    private static boolean isPostgres(Connection connection) throws SQLException {
-        return DatabaseProduct.POSTGRESQL.isBehind(connection);
-    }
-
-    private static boolean isMySql(Connection connection) throws SQLException {
-        return DatabaseProduct.MYSQL.isBehind(connection);
     }
 
     /** Returns the value of the first statement. */

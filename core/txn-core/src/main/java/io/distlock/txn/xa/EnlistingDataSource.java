@@ -6,7 +6,6 @@ import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.DecisionLog;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
-import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -14,9 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.logging.Logger;
 import javax.sql.DataSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connections that take part in the transaction of the thread, as a branch of it, and go back to their pool as soon as the branch allows.
@@ -27,9 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-public class EnlistingDataSource implements DataSource {
-
-    private static final org.slf4j.Logger log = LoggerFactory.getLogger(EnlistingDataSource.class);
+public class EnlistingDataSource extends DelegatingCommonDataSource implements DataSource {
 
     private final AtomicBoolean checkedLockWait = new AtomicBoolean();
     private final Supplier<XaParticipant> participant;
@@ -53,6 +48,7 @@ public class EnlistingDataSource implements DataSource {
             Supplier<XaTransactionManager> transactions,
             Consumer<Connection> evict,
             boolean carriesDecisions) {
+        super(pool);
         this.participant = participant;
         this.pool = pool;
         this.transactions = transactions;
@@ -158,31 +154,6 @@ public class EnlistingDataSource implements DataSource {
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
         throw new SQLFeatureNotSupportedException("The pool provides the credentials");
-    }
-
-    @Override
-    public PrintWriter getLogWriter() throws SQLException {
-        return pool.getLogWriter();
-    }
-
-    @Override
-    public void setLogWriter(PrintWriter out) throws SQLException {
-        pool.setLogWriter(out);
-    }
-
-    @Override
-    public void setLoginTimeout(int seconds) throws SQLException {
-        pool.setLoginTimeout(seconds);
-    }
-
-    @Override
-    public int getLoginTimeout() throws SQLException {
-        return pool.getLoginTimeout();
-    }
-
-    @Override
-    public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-        return pool.getParentLogger();
     }
 
     @Override

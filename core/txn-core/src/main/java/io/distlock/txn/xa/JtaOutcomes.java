@@ -5,6 +5,7 @@ import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.HeuristicOutcomeException;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.TransactionInDoubtException;
+import io.distlock.txn.engine.TransactionEngine;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.RollbackException;
@@ -23,22 +24,21 @@ final class JtaOutcomes {
             throw rolledBack(transaction, rolledBack.cause());
         }
         if (outcome instanceof Outcome.Mixed mixed) {
+            HeuristicOutcomeException cause = TransactionEngine.heuristic(transaction.transaction(), mixed);
             if (mixed.heuristics().stream().map(Heuristic::outcome).allMatch(HeuristicOutcome.ROLLED_BACK::equals)
                     && mixed.heuristics().size() == 1
                     && !mixed.committed()) {
-                throw (HeuristicRollbackException) new HeuristicRollbackException(text(transaction, mixed))
-                        .initCause(heuristic(transaction, mixed));
+                throw (HeuristicRollbackException) new HeuristicRollbackException(cause.getMessage()).initCause(cause);
             }
-            throw (HeuristicMixedException)
-                    new HeuristicMixedException(text(transaction, mixed)).initCause(heuristic(transaction, mixed));
+            throw (HeuristicMixedException) new HeuristicMixedException(cause.getMessage()).initCause(cause);
         }
         requireKnown(transaction, outcome);
     }
 
     static void afterRollback(XaTransaction transaction, Outcome outcome) throws SystemException {
         if (outcome instanceof Outcome.Mixed mixed) {
-            throw (SystemException)
-                    new SystemException(text(transaction, mixed)).initCause(heuristic(transaction, mixed));
+            HeuristicOutcomeException cause = TransactionEngine.heuristic(transaction.transaction(), mixed);
+            throw (SystemException) new SystemException(cause.getMessage()).initCause(cause);
         }
         requireKnown(transaction, outcome);
     }
@@ -64,18 +64,5 @@ final class JtaOutcomes {
             throw (SystemException) new SystemException(text)
                     .initCause(new TransactionInDoubtException(outcome.transaction(), text, inDoubt.cause()));
         }
-    }
-
-    private static HeuristicOutcomeException heuristic(XaTransaction transaction, Outcome.Mixed mixed) {
-        return new HeuristicOutcomeException(mixed, text(transaction, mixed));
-    }
-
-    private static String text(XaTransaction transaction, Outcome.Mixed mixed) {
-        return "%s was to %s, but %d of its branches completed heuristically: %s"
-                .formatted(
-                        transaction.name(),
-                        mixed.committed() ? "commit" : "roll back",
-                        mixed.heuristics().size(),
-                        mixed.heuristics());
     }
 }

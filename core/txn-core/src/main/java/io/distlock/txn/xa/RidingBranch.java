@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.log.jdbc.CommitRefusedException;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
@@ -60,13 +61,7 @@ public final class RidingBranch implements LocalBranch {
         return commit(connection -> decisions.commitIn(connection, decision));
     }
 
-    /** How a transaction commits. */
-    private interface Commit {
-
-        void of(Connection connection) throws SQLException;
-    }
-
-    private LocalResult commit(Commit commit) {
+    private LocalResult commit(Write commit) {
         try {
             enlisted.work().requireUnharmed();
             enlisted.work().end(); // the log may end the transaction by a statement
@@ -75,7 +70,7 @@ public final class RidingBranch implements LocalBranch {
             return new LocalResult.RolledBack(e);
         }
         try {
-            commit.of(enlisted.connection());
+            commit.run(enlisted.connection());
             enlisted.giveBack(false);
             return new LocalResult.Committed();
         } catch (CommitRefusedException e) {
@@ -83,7 +78,7 @@ public final class RidingBranch implements LocalBranch {
             return new LocalResult.RolledBack(e);
         } catch (SQLException e) {
             enlisted.giveBack(true);
-            if (JdbcDecisionLog.meansRollback(e)) {
+            if (SqlFailure.meansRollback(e)) {
                 return new LocalResult.RolledBack(e);
             }
             throw unknownOutcome(e);

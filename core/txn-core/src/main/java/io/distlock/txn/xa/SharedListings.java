@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +104,7 @@ public final class SharedListings {
 
         private List<Xid> list(XaSource.Session session) throws Exception {
             Connection connection = ((XaSource.JdbcSession) session).connection();
-            XaListing listing = BranchScope.isPostgres(connection)
+            XaListing listing = DatabaseProduct.POSTGRESQL.isBehind(connection)
                     ? PostgresListing.readAllDatabases(connection)
                     : XaListing.of(session, any -> false);
             if (listing.isFromReplica()

@@ -8,8 +8,8 @@ import io.distlock.txn.spi.LocalBranch;
 import java.util.Optional;
 
 /**
- * Where the transactions of JTA come from, and which one a thread works for. {@link EngineContext} is the one of an engine by itself; a
- * framework that binds transactions to threads has its own. Thread-safe.
+ * Where the transactions of JTA come from, and which one a thread works for. The framework that binds transactions to threads
+ * implements it. Thread-safe.
  */
 public interface TransactionContext {
 

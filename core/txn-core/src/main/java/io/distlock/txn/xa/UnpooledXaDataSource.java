@@ -1,12 +1,10 @@
 package io.distlock.txn.xa;
 
-import java.io.PrintWriter;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Optional;
-import java.util.logging.Logger;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
@@ -16,7 +14,7 @@ import javax.transaction.xa.XAResource;
  * Gives the connections of an {@link XADataSource} out as plain ones that know their {@link XAResource}, so that any pool of plain
  * connections can keep them. Each is a physical one, which its {@code close()} ends. Thread-safe.
  */
-public final class UnpooledXaDataSource implements DataSource {
+public final class UnpooledXaDataSource extends DelegatingCommonDataSource implements DataSource {
 
     private final XADataSource dataSource;
     private final Resources resources;
@@ -26,6 +24,7 @@ public final class UnpooledXaDataSource implements DataSource {
     }
 
     UnpooledXaDataSource(XADataSource dataSource, Resources resources) {
+        super(dataSource);
         this.dataSource = dataSource;
         this.resources = resources;
     }
@@ -96,31 +95,6 @@ public final class UnpooledXaDataSource implements DataSource {
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
         throw new SQLFeatureNotSupportedException("The XADataSource provides the credentials");
-    }
-
-    @Override
-    public PrintWriter getLogWriter() throws SQLException {
-        return dataSource.getLogWriter();
-    }
-
-    @Override
-    public void setLogWriter(PrintWriter out) throws SQLException {
-        dataSource.setLogWriter(out);
-    }
-
-    @Override
-    public void setLoginTimeout(int seconds) throws SQLException {
-        dataSource.setLoginTimeout(seconds);
-    }
-
-    @Override
-    public int getLoginTimeout() throws SQLException {
-        return dataSource.getLoginTimeout();
-    }
-
-    @Override
-    public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-        return dataSource.getParentLogger();
     }
 
     @Override

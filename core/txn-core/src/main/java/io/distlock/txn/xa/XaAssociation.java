@@ -47,16 +47,8 @@ final class XaAssociation {
         state = flag == XAResource.TMSUSPEND ? State.SUSPENDED : State.ENDED;
     }
 
-    boolean canAbort() {
-        return release.canAbort();
-    }
-
-    void abort() {
-        release.abort();
-    }
-
-    void abortWork() {
-        release.abortWork();
+    XaBranch.Release session() {
+        return release;
     }
 
     void release(boolean broken) {

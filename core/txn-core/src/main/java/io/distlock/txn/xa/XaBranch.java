@@ -342,21 +342,17 @@ public final class XaBranch {
 
     /** Whether a call in its own session can be ended by {@link #cutOff()}. Does not block. */
     boolean canCutOff() {
-        for (XaAssociation association : associations) {
-            if (!association.canAbort()) {
-                return false;
-            }
-        }
-        return true;
+        return associations.stream()
+                .allMatch(association -> association.session().canAbort());
     }
 
     void cutOff() {
-        associations.forEach(XaAssociation::abort);
+        associations.forEach(association -> association.session().abort());
     }
 
     /** It can only roll back, and its thread has not come back. */
     void overdue() {
-        associations.forEach(XaAssociation::abortWork);
+        associations.forEach(association -> association.session().abortWork());
     }
 
     /** Nothing will be asked in this session any more. Does not block; a call that is on its way gives the session back itself. */

@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.txn.BranchId;
 import java.sql.Connection;
@@ -37,7 +38,7 @@ record XaListing(List<Xid> branches, boolean isFromReplica, boolean hasSynchrono
     static XaListing of(XaSource.Session session, Predicate<XaListing> reliesOnAbsence) throws XAException {
         try {
             Connection connection = session instanceof XaSource.JdbcSession jdbc ? jdbc.connection() : null;
-            if (connection != null && BranchScope.isPostgres(connection)) {
+            if (connection != null && DatabaseProduct.POSTGRESQL.isBehind(connection)) {
                 return PostgresListing.read(connection);
             }
             // Asked first, because a promotion between the two statements must not vouch for the listing.

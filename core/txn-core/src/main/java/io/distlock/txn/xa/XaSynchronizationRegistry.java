@@ -22,17 +22,17 @@ public final class XaSynchronizationRegistry implements TransactionSynchronizati
 
     @Override
     public void putResource(Object key, @Nullable Object value) {
-        required().resource(Objects.requireNonNull(key, "key"), value);
+        manager.required().resource(Objects.requireNonNull(key, "key"), value);
     }
 
     @Override
     public @Nullable Object getResource(Object key) {
-        return required().resource(Objects.requireNonNull(key, "key"));
+        return manager.required().resource(Objects.requireNonNull(key, "key"));
     }
 
     @Override
     public void registerInterposedSynchronization(Synchronization synchronization) {
-        required().registerInterposed(synchronization);
+        manager.required().registerInterposed(synchronization);
     }
 
     @Override
@@ -42,16 +42,11 @@ public final class XaSynchronizationRegistry implements TransactionSynchronizati
 
     @Override
     public void setRollbackOnly() {
-        required().setRollbackOnly();
+        manager.required().setRollbackOnly();
     }
 
     @Override
     public boolean getRollbackOnly() {
-        return required().getStatus() == Status.STATUS_MARKED_ROLLBACK;
-    }
-
-    private XaTransaction required() {
-        return manager.current()
-                .orElseThrow(() -> new IllegalStateException("No transaction is associated with this thread"));
+        return manager.required().getStatus() == Status.STATUS_MARKED_ROLLBACK;
     }
 }

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * so that XA resources, TCC participants and branches in other services are branches of the same one.
  *
  * <pre>{@code
- * XaTransactionManager manager = new XaTransactionManager(
- *         new EngineContext(engine, log, threads), TransactionOptions.of("jta"));
+ * XaTransactionManager manager = new XaTransactionManager(context, TransactionOptions.of("jta"));
  * manager.begin();
  * manager.getTransaction().enlistResource(new NamedXaResource(orders, connection.getXAResource()));
  * manager.commit();
@@ -174,7 +173,7 @@ public final class XaTransactionManager implements TransactionManager {
         return transaction.completion().toCompletableFuture().isDone();
     }
 
-    private XaTransaction required() {
+    XaTransaction required() {
         return current().orElseThrow(() -> new IllegalStateException("No transaction is associated with this thread"));
     }
 }

@@ -1,9 +1,9 @@
 /**
  * XA resources as branches, and the transactions of Jakarta Transactions (JTA) over the engine.
  *
- * <p>API: {@link XaParticipant}, {@link XaOptions}, {@link XaSource}, {@link XaTransactionManager}, {@link XaUserTransaction}, {@link
+ * <p>API: {@link XaParticipant}, {@link XaOptions}, {@link XaSource}, {@link XaTransactionManager}, {@link
  * XaSynchronizationRegistry}, {@link EnlistingDataSource}, {@link UnpooledXaDataSource}, {@link NamedXaResource}, {@link
- * TransactionContext}, {@link EngineContext}; the rest may change.
+ * TransactionContext}; the rest may change.
  */
 @NullMarked
 package io.distlock.txn.xa;

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** A coordinator's calls to participants in other processes. Confined to one thread. */
-final class NetworkedBranchCalls implements BranchCalls {
+final class NetworkedBranchCalls implements SimpleBranchCalls {
 
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
@@ -69,7 +69,7 @@ final class NetworkedBranchCalls implements BranchCalls {
     public CompletionStage<Void> obey(BranchId branch, Decision decision) {
         return database(branch)
                 .map(calls -> calls.obey(branch, decision))
-                .orElseGet(() -> BranchCalls.super.obey(branch, decision));
+                .orElseGet(() -> SimpleBranchCalls.super.obey(branch, decision));
     }
 
     CompletionStage<Boolean> attempt(BranchId branch) {

@@ -178,7 +178,7 @@ class PausedRollbacksTests {
         return CompletableFuture.failedFuture(new ConnectException());
     }
 
-    private final class Calls implements BranchCalls {
+    private final class Calls implements SimpleBranchCalls {
 
         @Override
         public Set<String> participants() {

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 /** Calls of an instance: to the databases that it sees, and through the production participants to other services. */
-final class ServiceCalls implements BranchCalls {
+final class ServiceCalls implements SimpleBranchCalls {
 
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** An engine with default settings and the shortest pauses, in virtual time. The test supplies the responses of its participants. */
-final class ServiceRig implements BranchCalls {
+final class ServiceRig implements SimpleBranchCalls {
 
     static final String SERVICE = "http:stock";
     static final String STEP = "coupon";

@@ -234,7 +234,7 @@ final class SimulatedParticipant implements SimulatedActor {
     }
 
     /** How the participant's own recovery reaches it. */
-    private final class OwnCalls implements BranchCalls {
+    private final class OwnCalls implements SimpleBranchCalls {
 
         @Override
         public Set<String> participants() {

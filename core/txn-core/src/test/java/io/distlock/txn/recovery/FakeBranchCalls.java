@@ -1,7 +1,7 @@
 package io.distlock.txn.recovery;
 
 import io.distlock.txn.BranchId;
-import io.distlock.txn.engine.BranchCalls;
+import io.distlock.txn.engine.SimpleBranchCalls;
 import io.distlock.txn.spi.BranchMissingException;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.InDoubtBranch;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import javax.transaction.xa.XAException;
 
 /** The participants {@code stock} and {@code billing}, which respond at once. Confined to one thread. */
-final class FakeBranchCalls implements BranchCalls {
+final class FakeBranchCalls implements SimpleBranchCalls {
 
     /** Participants whose calls fail. */
     final Set<String> unavailable = new HashSet<>();

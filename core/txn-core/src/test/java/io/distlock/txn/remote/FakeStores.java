@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
-import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.ReplicaException;
+import io.distlock.txn.engine.SimpleBranchCalls;
 import io.distlock.txn.spi.BranchMissingException;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.BranchesBelow;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** The databases of one instance, which respond at once. Like XA databases, they list only prepared branches. */
-final class FakeStores implements BranchCalls {
+final class FakeStores implements SimpleBranchCalls {
 
     final Set<String> names = new TreeSet<>(Set.of("stock", "archive"));
     final Set<String> replicas = new HashSet<>();

@@ -37,7 +37,6 @@ class JtaTests {
             new MemoryDecisionLog(new MemoryDecisions(new SplittableRandom(7)), "test", InstantSource.system());
     private final XaRig rig = new XaRig(log, List.of(participant));
     private final XaTransactionManager manager = rig.manager;
-    private final XaUserTransaction user = new XaUserTransaction(manager);
     private final List<String> told = new ArrayList<>();
 
     @AfterEach
@@ -47,47 +46,47 @@ class JtaTests {
 
     @Test
     void threadWithoutATransactionHasNone() {
-        assertThat(user.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
+        assertThat(manager.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
         assertThat(manager.getTransaction()).isNull();
         assertThat(manager.suspend()).isNull();
         assertThat(rig.registry.getTransactionKey()).isNull();
-        assertThatIllegalStateException().isThrownBy(user::commit);
-        assertThatIllegalStateException().isThrownBy(user::rollback);
-        assertThatIllegalStateException().isThrownBy(user::setRollbackOnly);
+        assertThatIllegalStateException().isThrownBy(manager::commit);
+        assertThatIllegalStateException().isThrownBy(manager::rollback);
+        assertThatIllegalStateException().isThrownBy(manager::setRollbackOnly);
     }
 
     @Test
     void statusFollowsTheTransaction() throws Exception {
-        user.begin();
+        manager.begin();
         XaTransaction transaction = manager.getTransaction();
-        assertThat(user.getStatus()).isEqualTo(Status.STATUS_ACTIVE);
+        assertThat(manager.getStatus()).isEqualTo(Status.STATUS_ACTIVE);
 
-        user.setRollbackOnly();
-        assertThat(user.getStatus()).isEqualTo(Status.STATUS_MARKED_ROLLBACK);
+        manager.setRollbackOnly();
+        assertThat(manager.getStatus()).isEqualTo(Status.STATUS_MARKED_ROLLBACK);
         assertThat(rig.registry.getRollbackOnly()).isTrue();
 
-        assertThatExceptionOfType(RollbackException.class).isThrownBy(user::commit);
-        assertThat(user.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
+        assertThatExceptionOfType(RollbackException.class).isThrownBy(manager::commit);
+        assertThat(manager.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
         assertThat(transaction.getStatus()).isEqualTo(Status.STATUS_ROLLEDBACK);
     }
 
     @Test
     void transactionsAreNotNested() throws Exception {
-        user.begin();
+        manager.begin();
 
-        assertThatExceptionOfType(NotSupportedException.class).isThrownBy(user::begin);
+        assertThatExceptionOfType(NotSupportedException.class).isThrownBy(manager::begin);
 
-        user.rollback();
+        manager.rollback();
     }
 
     @Test
     void interposedSynchronizationsAreInside() throws Exception {
-        user.begin();
+        manager.begin();
         rig.registry.registerInterposedSynchronization(telling("interposed"));
         manager.getTransaction().registerSynchronization(telling("first"));
         manager.getTransaction().registerSynchronization(telling("second"));
 
-        user.commit();
+        manager.commit();
 
         assertThat(told)
                 .containsExactly(
@@ -101,7 +100,7 @@ class JtaTests {
 
     @Test
     void synchronizationMayRegisterAnotherAndEnlist() throws Exception {
-        user.begin();
+        manager.begin();
         manager.getTransaction().registerSynchronization(new Synchronization() {
 
             @Override
@@ -118,7 +117,7 @@ class JtaTests {
             public void afterCompletion(int status) {}
         });
 
-        user.commit();
+        manager.commit();
 
         assertThat(told).containsExactly("before late", "after late 3");
         assertThat(orders.calls).endsWith("commit one phase");
@@ -126,17 +125,17 @@ class JtaTests {
 
     @Test
     void rollbackCallsNobodyBefore() throws Exception {
-        user.begin();
+        manager.begin();
         manager.getTransaction().registerSynchronization(telling("it"));
 
-        user.rollback();
+        manager.rollback();
 
         assertThat(told).containsExactly("after it 4");
     }
 
     @Test
     void failureOfASynchronizationIsTheCauseOfTheRollback() throws Exception {
-        user.begin();
+        manager.begin();
         manager.getTransaction().enlistResource(new NamedXaResource(participant, orders));
         manager.getTransaction().registerSynchronization(new Synchronization() {
 
@@ -152,7 +151,7 @@ class JtaTests {
         });
 
         assertThatExceptionOfType(RollbackException.class)
-                .isThrownBy(user::commit)
+                .isThrownBy(manager::commit)
                 .withRootCauseInstanceOf(IllegalArgumentException.class);
 
         assertThat(told).containsExactly("after 4");
@@ -161,26 +160,26 @@ class JtaTests {
 
     @Test
     void doomedTransactionTakesNoSynchronizationButInterposedOnes() throws Exception {
-        user.begin();
-        user.setRollbackOnly();
+        manager.begin();
+        manager.setRollbackOnly();
 
         assertThatExceptionOfType(RollbackException.class)
                 .isThrownBy(() -> manager.getTransaction().registerSynchronization(telling("it")));
         rig.registry.registerInterposedSynchronization(telling("interposed"));
-        user.rollback();
+        manager.rollback();
 
         assertThat(told).containsExactly("after interposed 4");
     }
 
     @Test
     void suspendedTransactionIsOfNoThreadUntilAnyResumesIt() throws Exception {
-        user.begin();
+        manager.begin();
         XaTransaction first = manager.suspend();
-        user.begin();
+        manager.begin();
         XaTransaction second = manager.getTransaction();
         assertThat(second).isNotEqualTo(first);
         assertThatIllegalStateException().isThrownBy(() -> manager.resume(first));
-        user.commit();
+        manager.commit();
 
         CompletableFuture<Integer> status = CompletableFuture.supplyAsync(() -> {
             try {
@@ -201,7 +200,7 @@ class JtaTests {
     @Test
     void timeoutDoomsTheTransaction() throws Exception {
         manager.setTransactionTimeout(1);
-        user.begin();
+        manager.begin();
         manager.setTransactionTimeout(0);
         assertThat(manager.getTransaction().transaction().options().timeout()).isEqualTo(Duration.ofSeconds(1));
 
@@ -213,38 +212,38 @@ class JtaTests {
         assertThatExceptionOfType(RollbackException.class)
                 .isThrownBy(() -> manager.getTransaction().enlistResource(new NamedXaResource(participant, orders)));
         assertThatExceptionOfType(RollbackException.class)
-                .isThrownBy(user::commit)
+                .isThrownBy(manager::commit)
                 .withMessageContaining("timeout");
         assertThat(orders.calls).isEmpty();
     }
 
     @Test
     void resourcesOfATransactionEndWithIt() throws Exception {
-        user.begin();
+        manager.begin();
         rig.registry.putResource("key", "value");
         assertThat(rig.registry.getResource("key")).isEqualTo("value");
         XaTransaction suspended = manager.suspend();
-        user.begin();
+        manager.begin();
         assertThat(rig.registry.getResource("key")).isNull();
-        user.rollback();
+        manager.rollback();
         manager.resume(suspended);
         assertThat(rig.registry.getResource("key")).isEqualTo("value");
         rig.registry.putResource("key", null);
         assertThat(rig.registry.getResource("key")).isNull();
-        user.rollback();
+        manager.rollback();
     }
 
     @Test
     void workIsSuspendedAndResumed() throws Exception {
         NamedXaResource resource = new NamedXaResource(participant, orders);
-        user.begin();
+        manager.begin();
         manager.getTransaction().enlistResource(resource);
 
         manager.getTransaction().delistResource(resource, XAResource.TMSUSPEND);
         manager.getTransaction().enlistResource(resource);
         manager.getTransaction().delistResource(resource, XAResource.TMSUCCESS);
         manager.getTransaction().enlistResource(resource);
-        user.commit();
+        manager.commit();
 
         assertThat(orders.calls)
                 .containsExactly(
@@ -253,20 +252,20 @@ class JtaTests {
 
     @Test
     void transactionThatAnotherThreadHasEndedIsToldAsEndedAndKeepsNobodyFromTheNext() throws Exception {
-        user.begin();
+        manager.begin();
         commitInAnotherThread(manager.getTransaction());
 
-        assertThat(user.getStatus()).isEqualTo(Status.STATUS_COMMITTED);
-        assertThatIllegalStateException().isThrownBy(user::commit).withMessageContaining("another thread");
-        assertThat(user.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
+        assertThat(manager.getStatus()).isEqualTo(Status.STATUS_COMMITTED);
+        assertThatIllegalStateException().isThrownBy(manager::commit).withMessageContaining("another thread");
+        assertThat(manager.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
 
-        user.begin();
+        manager.begin();
         commitInAnotherThread(manager.getTransaction());
-        user.begin();
+        manager.begin();
 
-        assertThat(user.getStatus()).isEqualTo(Status.STATUS_ACTIVE);
-        user.rollback();
-        assertThat(user.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
+        assertThat(manager.getStatus()).isEqualTo(Status.STATUS_ACTIVE);
+        manager.rollback();
+        assertThat(manager.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
     }
 
     private static void commitInAnotherThread(XaTransaction transaction) {
@@ -283,34 +282,34 @@ class JtaTests {
     @Test
     void failedWorkCanOnlyRollBack() throws Exception {
         NamedXaResource resource = new NamedXaResource(participant, orders);
-        user.begin();
+        manager.begin();
         manager.getTransaction().enlistResource(resource);
 
         manager.getTransaction().delistResource(resource, XAResource.TMFAIL);
 
-        assertThatExceptionOfType(RollbackException.class).isThrownBy(user::commit);
+        assertThatExceptionOfType(RollbackException.class).isThrownBy(manager::commit);
         assertThat(orders.calls).containsExactly("start", "end fail", "rollback");
     }
 
     @Test
     void sessionsOfOneResourceShareABranchIfItCan() throws Exception {
         orders.joinable = true;
-        user.begin();
+        manager.begin();
         manager.getTransaction().enlistResource(new NamedXaResource(participant, orders));
         manager.getTransaction().enlistResource(new NamedXaResource(participant, orders.session()));
 
-        user.commit();
+        manager.commit();
 
         assertThat(orders.calls).containsExactly("start", "start join", "end", "end", "commit one phase");
     }
 
     @Test
     void sessionsOfOneResourceAreBranchesOfTheirOwnIfItCannot() throws Exception {
-        user.begin();
+        manager.begin();
         manager.getTransaction().enlistResource(new NamedXaResource(participant, orders));
         manager.getTransaction().enlistResource(new NamedXaResource(participant, orders.session()));
 
-        user.commit();
+        manager.commit();
 
         assertThat(orders.calls.stream().filter("prepare"::equals)).hasSize(2);
         assertThat(orders.calls.stream().filter("commit"::equals)).hasSize(2);
@@ -319,24 +318,24 @@ class JtaTests {
     @Test
     void resourceThatRefusesTheWorkDoomsTheTransaction() throws Exception {
         orders.answering("start", XAException.XAER_RMERR);
-        user.begin();
+        manager.begin();
 
         assertThatExceptionOfType(jakarta.transaction.SystemException.class)
                 .isThrownBy(() -> manager.getTransaction().enlistResource(new NamedXaResource(participant, orders)))
                 .withMessageContaining("XAER_RMERR");
 
-        assertThatExceptionOfType(RollbackException.class).isThrownBy(user::commit);
+        assertThatExceptionOfType(RollbackException.class).isThrownBy(manager::commit);
     }
 
     @Test
     void resourceThatRecoveryCouldNotFindIsRefused() throws Exception {
-        user.begin();
+        manager.begin();
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> manager.getTransaction().enlistResource(orders))
                 .withMessageContaining("NamedXaResource");
 
-        user.rollback();
+        manager.rollback();
     }
 
     @Test

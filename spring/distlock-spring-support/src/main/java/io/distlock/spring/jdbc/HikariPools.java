@@ -85,7 +85,7 @@ final class HikariPools {
     static void limitNetworkWaits(DataSource reserved, Duration timeout) {
         HikariDataSource pool = (HikariDataSource) reserved;
         if (pool.getDataSource() != null) {
-            pool.setDataSource(new NetworkTimeoutLogin(pool.getDataSource(), timeout));
+            pool.setDataSource(ConfiguredLogin.networkTimeout(pool.getDataSource(), timeout));
         }
     }
 
@@ -159,14 +159,14 @@ final class HikariPools {
         });
     }
 
-    /** Such a pool has no {@link ReadCommittedLogin}, which otherwise sets the isolation level. */
+    /** Such a pool has no {@link ConfiguredLogin#readCommitted}, which otherwise sets the isolation level. */
     private static boolean createsMySqlDataSource(HikariDataSource pool) {
         String type = String.valueOf(pool.getDataSourceClassName());
         return pool.getDataSource() == null && (type.contains(".mysql.") || type.contains(".mariadb."));
     }
 
     private static DataSource logins(HikariDataSource pool, DataSource connections, Duration timeout) {
-        DataSource target = new BoundedLogin(new ReadCommittedLogin(connections), loginTimeout(timeout));
+        DataSource target = new BoundedLogin(ConfiguredLogin.readCommitted(connections), loginTimeout(timeout));
         return new RetriedLogin(target, () -> isAwaited(pool), () -> logInAs(pool, target));
     }
 

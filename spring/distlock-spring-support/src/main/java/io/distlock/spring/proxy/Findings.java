@@ -36,7 +36,8 @@ public final class Findings {
                 problem, Stream.concat(Stream.of(subject), Stream.of(arguments)).toArray());
     }
 
-    static String describe(AnnotatedElement element) {
+    /** Returns the qualified name, and that of a method with the simple names of its parameter types. */
+    public static String describe(AnnotatedElement element) {
         if (element instanceof Executable executable) {
             return executable.getDeclaringClass().getName()
                     + (executable instanceof Method ? "." + executable.getName() : "")

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.diagnostics.CauseChain;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.UnsupportedDatabaseException;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Says how an application gets the tables of transactions that it lacks, all of them at once. Stateless. */
 public final class MissingTables {
-
-    private static final int DEPTH_MAX = 20;
 
     /** ISO/IEC 9075-2, section 24: syntax error or access rule violation, so also a table that is not there. */
     private static final String REFUSED = "42";
@@ -63,14 +62,7 @@ public final class MissingTables {
     }
 
     private static Optional<SQLException> find(@Nullable Throwable failure, Predicate<SQLException> wanted) {
-        Throwable cause = failure;
-        for (int depth = 0; cause != null && depth < DEPTH_MAX; depth++) {
-            if (cause instanceof SQLException sql && wanted.test(sql)) {
-                return Optional.of(sql);
-            }
-            cause = cause.getCause();
-        }
-        return Optional.empty();
+        return CauseChain.of(failure, SQLException.class).filter(wanted).findFirst();
     }
 
     private static String platform(DataSource dataSource) {

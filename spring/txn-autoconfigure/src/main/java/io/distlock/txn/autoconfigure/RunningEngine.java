@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -130,11 +129,6 @@ public final class RunningEngine {
     /** Runs what may block, outside of the threads of the log. */
     public ExecutorService threads() {
         return threads.calls();
-    }
-
-    /** Runs delayed tasks that do not block. */
-    public ScheduledExecutorService timer() {
-        return threads.timer();
     }
 
     /** Begins a transaction, as {@link TransactionEngine#begin} does, if no customizer refuses. */

@@ -11,7 +11,6 @@ import io.distlock.txn.engine.TransactionEngine;
 import io.distlock.txn.log.memory.MemoryDecisionLog;
 import io.distlock.txn.log.memory.MemoryDecisions;
 import io.distlock.txn.spi.DecisionLog;
-import io.distlock.txn.xa.EngineContext;
 import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.UnpooledXaDataSource;
 import io.distlock.txn.xa.XaOptions;
@@ -81,7 +80,7 @@ final class Distlock implements Transfer {
     }
 
     private XaTransactionManager manager(TransactionEngine engine, DecisionLog log) {
-        return new XaTransactionManager(new EngineContext(engine, log, threads), TransactionOptions.of("transfer"));
+        return new XaTransactionManager(new EngineContext(engine, log), TransactionOptions.of("transfer"));
     }
 
     private static XaParticipant participant(String name, XADataSource database) {

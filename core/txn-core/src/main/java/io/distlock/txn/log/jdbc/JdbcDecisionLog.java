@@ -5,6 +5,7 @@ import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.log.LogArguments;
 import io.distlock.txn.log.PageCursor;
 import io.distlock.txn.log.jdbc.Attempts.Attempt;
 import io.distlock.txn.spi.CommitResult;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 
@@ -54,7 +54,6 @@ import javax.sql.DataSource;
  */
 public final class JdbcDecisionLog implements DecisionLog {
 
-    private static final int BATCH_MAX = 1000;
     private static final int DESCRIPTION_LENGTH_MAX = 256;
 
     private final DataSource dataSource;
@@ -68,15 +67,6 @@ public final class JdbcDecisionLog implements DecisionLog {
     private final Lifetime lifetime;
     private final Rides rides;
     private final AtomicBoolean closed = new AtomicBoolean();
-
-    JdbcDecisionLog(
-            DataSource dataSource,
-            String description,
-            JdbcDecisionLogOptions options,
-            JdbcRuntime runtime,
-            StatementSource statements) {
-        this(new LogPlacement(dataSource, dataSource, ""), description, options, runtime, statements);
-    }
 
     JdbcDecisionLog(
             LogPlacement placement,
@@ -107,18 +97,7 @@ public final class JdbcDecisionLog implements DecisionLog {
      * @param description who this process is, for display; at most 256 characters
      */
     public static JdbcDecisionLog create(DataSource dataSource, String description, JdbcDecisionLogOptions options) {
-        return new JdbcDecisionLog(
-                dataSource, description, options, JdbcRuntime.system(options), new StatementSource(options));
-    }
-
-    /**
-     * As above, with steps on an executor that stays the caller's. Its threads are blocked by steps; one that takes no more has to
-     * throw {@link java.util.concurrent.RejectedExecutionException}.
-     */
-    public static JdbcDecisionLog create(
-            DataSource dataSource, String description, JdbcDecisionLogOptions options, Executor executor) {
-        return new JdbcDecisionLog(
-                dataSource, description, options, JdbcRuntime.system(executor), new StatementSource(options));
+        return new LogPlacement(dataSource, dataSource, "").open(description, options);
     }
 
     @Override
@@ -140,7 +119,7 @@ public final class JdbcDecisionLog implements DecisionLog {
 
     @Override
     public CompletionStage<CommitResult> commit(DecisionRecord record) {
-        require(record, Decision.COMMIT);
+        LogArguments.require(record, Decision.COMMIT);
         TransactionId transaction = record.transaction();
         Attempt attempt = lifetime.begin(transaction);
         return steps.runAtPoolIsolation("COMMIT of " + transaction, connection -> {
@@ -177,13 +156,8 @@ public final class JdbcDecisionLog implements DecisionLog {
      * @throws IllegalStateException if the connection commits each statement by itself
      */
     public void commitIn(Connection connection, DecisionRecord commit) throws SQLException {
-        require(commit, Decision.COMMIT);
+        LogArguments.require(commit, Decision.COMMIT);
         rides.commit(connection, commit);
-    }
-
-    /** Whether the answer to a commit says that the transaction has rolled back. */
-    public static boolean meansRollback(SQLException failure) {
-        return SqlFailure.meansRollback(failure);
     }
 
     /** Whether transactions on connections of this very object can carry decisions of this log. */
@@ -197,7 +171,7 @@ public final class JdbcDecisionLog implements DecisionLog {
 
     @Override
     public CompletionStage<Resolution> abort(DecisionRecord record) {
-        require(record, Decision.ABORT);
+        LogArguments.require(record, Decision.ABORT);
         return steps.run("ABORT of " + record.transaction(), connection -> decisions.abort(connection, record));
     }
 
@@ -214,9 +188,7 @@ public final class JdbcDecisionLog implements DecisionLog {
      */
     @Override
     public CompletionStage<List<Owner>> owners(int limit) {
-        if (limit < 1) {
-            throw new IllegalArgumentException("limit is %d, must be at least 1".formatted(limit));
-        }
+        LogArguments.requireOwnerLimit(limit);
         return steps.run("Listing of owners", connection -> owners.list(connection, limit));
     }
 
@@ -234,9 +206,7 @@ public final class JdbcDecisionLog implements DecisionLog {
 
     @Override
     public CompletionStage<DecisionPage> decisions(String incarnation, Optional<String> cursor, int limit) {
-        if (limit < 1 || limit > BATCH_MAX) {
-            throw new IllegalArgumentException("limit is %d, must be 1 to %d".formatted(limit, BATCH_MAX));
-        }
+        LogArguments.requirePageLimit(limit);
         long after = PageCursor.after(cursor);
         return steps.run("Listing of decisions of " + incarnation, connection -> {
             Optional<String> log = owners.identity(connection);
@@ -269,12 +239,7 @@ public final class JdbcDecisionLog implements DecisionLog {
         if (transactions.isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
-        TransactionId first = transactions.iterator().next();
-        if (transactions.size() > BATCH_MAX
-                || !transactions.stream().allMatch(each -> each.incarnation().equals(first.incarnation()))) {
-            throw new IllegalArgumentException(
-                    "At most %d transactions of a single incarnation can be collected".formatted(BATCH_MAX));
-        }
+        TransactionId first = LogArguments.requireSameIncarnation(transactions);
         Optional<Attempts> own = lifetime.attempts(first);
         List<TransactionId> now = new ArrayList<>();
         List<TransactionId> onceFenced = new ArrayList<>();
@@ -319,12 +284,5 @@ public final class JdbcDecisionLog implements DecisionLog {
 
     private void fenceAtLast(String incarnation) {
         Waits.join(fence(incarnation).handle((done, failure) -> done));
-    }
-
-    private static void require(DecisionRecord record, Decision decision) {
-        if (record.decision() != decision) {
-            throw new IllegalArgumentException("The decision of %s must be %s, not %s"
-                    .formatted(record.transaction(), decision, record.decision()));
-        }
     }
 }

@@ -5,7 +5,6 @@ import io.distlock.concurrent.DaemonThreads;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -45,12 +44,19 @@ record JdbcRuntime(
     static JdbcRuntime system(JdbcDecisionLogOptions options) {
         ExecutorService pool = BoundedExecutor.onDemand(threads(""), IDLE_TIMEOUT);
         ExecutorService workers = new BoundedExecutor(pool, options.threads(), options.queueSize());
-        return system(workers, List.of(workers, pool));
-    }
-
-    /** The same with steps on an executor that stays the caller's. */
-    static JdbcRuntime system(Executor workers) {
-        return system(workers, List.of());
+        ThreadPoolExecutor heart = new ThreadPoolExecutor(
+                1, 1, IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS, new LinkedBlockingQueue<>(1), threads("-heart"));
+        heart.allowCoreThreadTimeOut(true);
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads("-timer"));
+        timer.setRemoveOnCancelPolicy(true);
+        return new JdbcRuntime(
+                workers,
+                heart,
+                timer,
+                System::nanoTime,
+                InstantSource.system(),
+                new SecureRandom(),
+                List.of(workers, pool, heart, timer));
     }
 
     /** Ends what is owned; steps that still run are interrupted and waited for. */
@@ -64,25 +70,6 @@ record JdbcRuntime(
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private static JdbcRuntime system(Executor workers, List<ExecutorService> ownedWorkers) {
-        ThreadPoolExecutor heart = new ThreadPoolExecutor(
-                1, 1, IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS, new LinkedBlockingQueue<>(1), threads("-heart"));
-        heart.allowCoreThreadTimeOut(true);
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads("-timer"));
-        timer.setRemoveOnCancelPolicy(true);
-        List<ExecutorService> owned = new ArrayList<>(ownedWorkers);
-        owned.add(heart);
-        owned.add(timer);
-        return new JdbcRuntime(
-                workers,
-                heart,
-                timer,
-                System::nanoTime,
-                InstantSource.system(),
-                new SecureRandom(),
-                List.copyOf(owned));
     }
 
     private static ThreadFactory threads(String name) {

@@ -4,16 +4,15 @@ import io.distlock.diagnostics.BackgroundJob;
 import io.distlock.diagnostics.Printable;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.log.LogListeners;
 import io.distlock.txn.log.jdbc.Attempts.Attempt;
 import io.distlock.txn.spi.DecisionLogListener;
 import io.distlock.txn.spi.Incarnation;
 import io.distlock.txn.spi.Owner;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,7 @@ final class Lifetime {
     private final String description;
     private final Duration lease;
     private final String idPrefix;
-    private final List<DecisionLogListener> listeners = new CopyOnWriteArrayList<>();
+    private final LogListeners listeners = new LogListeners();
     private final AtomicBoolean renewing = new AtomicBoolean();
     private final BackgroundJob heartbeat = BackgroundJob.frequent(
             LOG, "Heartbeats to the decision log fail, so other instances may abort the transactions of this one");
@@ -106,7 +105,7 @@ final class Lifetime {
             }
             session = null;
         }
-        listeners.forEach(listener -> tell(listener, incarnation));
+        listeners.incarnationEnded(incarnation);
     }
 
     /** Opens nothing any more; answers what is left to be fenced. */
@@ -202,14 +201,6 @@ final class Lifetime {
         }
         if (present != null && present.isOver(runtime.nanoTime().getAsLong(), lease)) {
             end(present.incarnation().id());
-        }
-    }
-
-    private static void tell(DecisionLogListener listener, String incarnation) {
-        try {
-            listener.incarnationEnded(incarnation);
-        } catch (RuntimeException e) {
-            LOG.warn("Listener failed at the end of incarnation {}", incarnation, e);
         }
     }
 

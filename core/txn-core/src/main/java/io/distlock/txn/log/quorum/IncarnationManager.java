@@ -3,14 +3,13 @@ package io.distlock.txn.log.quorum;
 import io.distlock.diagnostics.BackgroundJob;
 import io.distlock.diagnostics.Printable;
 import io.distlock.txn.DecisionLogException;
+import io.distlock.txn.log.LogListeners;
 import io.distlock.txn.spi.DecisionLogListener;
 import io.distlock.txn.spi.Incarnation;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +33,7 @@ final class IncarnationManager {
     private final LogRuntime runtime;
     private final String description;
     private final Duration lease;
-    private final List<DecisionLogListener> listeners = new CopyOnWriteArrayList<>();
+    private final LogListeners listeners = new LogListeners();
     private final BackgroundJob heartbeat = BackgroundJob.frequent(
             log, "Heartbeats to the decision log fail, so other instances may abort the transactions of this one");
     private final AtomicBoolean beating = new AtomicBoolean();
@@ -110,7 +109,7 @@ final class IncarnationManager {
             present.incarnation = Optional.empty();
         }
         registers.release(incarnation);
-        listeners.forEach(listener -> tell(listener, incarnation));
+        listeners.incarnationEnded(incarnation);
     }
 
     /** Opens nothing any more; answers what is left to be fenced. */
@@ -216,14 +215,6 @@ final class IncarnationManager {
                 end(id);
             }
         });
-    }
-
-    private static void tell(DecisionLogListener listener, String incarnation) {
-        try {
-            listener.incarnationEnded(incarnation);
-        } catch (RuntimeException e) {
-            log.warn("A listener failed at the end of incarnation {}", incarnation, e);
-        }
     }
 
     private static DecisionLogException isClosed() {

@@ -1,5 +1,6 @@
 package io.distlock.txn.log.quorum;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.consensus.Register;
 import io.distlock.consensus.RegisterKey;
 import io.distlock.consensus.RegisterResult;
@@ -8,7 +9,6 @@ import io.distlock.consensus.RegisterResult.NotApplied;
 import io.distlock.consensus.RegisterResult.Reason;
 import io.distlock.txn.DecisionLogException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -60,7 +60,7 @@ final class LogRegisters {
     }
 
     CompletionStage<Exchange> exchange(RegisterKey key, Optional<String> expected, Optional<String> value) {
-        return safely(() -> register.compareAndSet(key, expected, value)).handle((result, failure) -> {
+        return Stages.start(() -> register.compareAndSet(key, expected, value)).handle((result, failure) -> {
             if (result instanceof Chosen chosen) {
                 return new Exchange(true, chosen.value());
             }
@@ -73,20 +73,12 @@ final class LogRegisters {
 
     private static CompletionStage<Optional<String>> chosen(
             RegisterKey key, Supplier<CompletionStage<RegisterResult>> operation) {
-        return safely(operation).handle((result, failure) -> {
+        return Stages.start(operation).handle((result, failure) -> {
             if (result instanceof Chosen chosen) {
                 return chosen.value();
             }
             throw failure(key, result, failure);
         });
-    }
-
-    private static CompletionStage<RegisterResult> safely(Supplier<CompletionStage<RegisterResult>> operation) {
-        try {
-            return operation.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedStage(e);
-        }
     }
 
     private static DecisionLogException failure(

@@ -1,5 +1,6 @@
 package io.distlock.txn.log.quorum;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.consensus.RegisterKey;
 import io.distlock.txn.DecisionLogException;
 import java.util.ArrayDeque;
@@ -7,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 
 /**
@@ -165,8 +165,7 @@ final class OwnerRegister {
     }
 
     private void fail(List<PendingUpdate<?>> batch, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Stages.cause(failure);
         end(List.of(() -> batch.forEach(update -> update.fail(cause))));
     }
 

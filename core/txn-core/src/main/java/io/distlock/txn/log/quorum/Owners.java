@@ -1,7 +1,7 @@
 package io.distlock.txn.log.quorum;
 
+import io.distlock.txn.log.BatchedRequests;
 import io.distlock.txn.spi.Owner;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -46,27 +46,12 @@ final class Owners {
                 .thenCompose(listed -> {
                     silentOwners.retain(listed.stream().map(Owner::incarnation).toList());
                     former.retainAll(listed.stream().map(Owner::incarnation).collect(Collectors.toSet()));
-                    return look(listed, new ArrayList<>());
+                    return new BatchedRequests(BATCH_MAX).present(listed, this::look);
                 })
                 .thenApply(found -> found.stream()
                         .sorted(Comparator.comparing(Owner::alive))
                         .limit(limit)
                         .toList());
-    }
-
-    private CompletionStage<List<Owner>> look(List<Owner> listed, List<Owner> found) {
-        if (listed.isEmpty()) {
-            return CompletableFuture.completedStage(found);
-        }
-        int size = Math.min(BATCH_MAX, listed.size());
-        List<CompletableFuture<Optional<Owner>>> batch = listed.subList(0, size).stream()
-                .map(owner -> look(owner).toCompletableFuture())
-                .toList();
-        return CompletableFuture.allOf(batch.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(done -> {
-                    batch.forEach(each -> each.join().ifPresent(found::add));
-                    return look(listed.subList(size, listed.size()), found);
-                });
     }
 
     private CompletionStage<Optional<Owner>> look(Owner owner) {

@@ -5,6 +5,7 @@ import io.distlock.consensus.Register;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.log.LogArguments;
 import io.distlock.txn.log.PageCursor;
 import io.distlock.txn.spi.CommitResult;
 import io.distlock.txn.spi.Decision;
@@ -60,7 +61,6 @@ import org.slf4j.LoggerFactory;
 public final class QuorumDecisionLog implements DecisionLog {
 
     private static final Logger logger = LoggerFactory.getLogger(QuorumDecisionLog.class);
-    private static final int PAGE_MAX = 1000;
     private static final Pattern INCARNATION = Pattern.compile("[0-9a-f]{16}");
 
     private final LogRegisters names;
@@ -120,7 +120,7 @@ public final class QuorumDecisionLog implements DecisionLog {
      */
     @Override
     public CompletionStage<CommitResult> commit(DecisionRecord record) {
-        require(record, Decision.COMMIT);
+        LogArguments.require(record, Decision.COMMIT);
         TransactionId transaction = record.transaction();
         return step(transaction, () -> registers.run(transaction.incarnation(), RegisterUpdates.commit(record)))
                 .thenApply(result -> {
@@ -133,7 +133,7 @@ public final class QuorumDecisionLog implements DecisionLog {
 
     @Override
     public CompletionStage<Resolution> abort(DecisionRecord record) {
-        require(record, Decision.ABORT);
+        LogArguments.require(record, Decision.ABORT);
         TransactionId transaction = record.transaction();
         return step(transaction, () -> registers.run(transaction.incarnation(), RegisterUpdates.abort(record)));
     }
@@ -153,9 +153,7 @@ public final class QuorumDecisionLog implements DecisionLog {
      */
     @Override
     public CompletionStage<List<Owner>> owners(int limit) {
-        if (limit < 1) {
-            throw new IllegalArgumentException("limit is %d, must be at least 1".formatted(limit));
-        }
+        LogArguments.requireOwnerLimit(limit);
         return step(() -> owners.list(limit));
     }
 
@@ -174,9 +172,7 @@ public final class QuorumDecisionLog implements DecisionLog {
     @Override
     public CompletionStage<DecisionPage> decisions(String incarnation, Optional<String> cursor, int limit) {
         requireId(incarnation);
-        if (limit < 1 || limit > PAGE_MAX) {
-            throw new IllegalArgumentException("limit is %d, must be 1 to %d".formatted(limit, PAGE_MAX));
-        }
+        LogArguments.requirePageLimit(limit);
         long after = PageCursor.after(cursor);
         return step(
                 () -> identity().thenCompose(own -> registers.read(incarnation).thenApply(found -> found.map(
@@ -216,7 +212,7 @@ public final class QuorumDecisionLog implements DecisionLog {
         if (collected.isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
-        TransactionId first = requireSameIncarnation(collected);
+        TransactionId first = LogArguments.requireSameIncarnation(collected);
         return step(
                         first,
                         () -> registers.run(
@@ -306,31 +302,10 @@ public final class QuorumDecisionLog implements DecisionLog {
         return new DecisionPage(records, next);
     }
 
-    private static void require(DecisionRecord record, Decision expected) {
-        if (record.decision() != expected) {
-            throw new IllegalArgumentException(
-                    "Record of %s is %s, must be %s".formatted(record.transaction(), record.decision(), expected));
-        }
-    }
-
     private static void requireId(String incarnation) {
         if (!INCARNATION.matcher(incarnation).matches()) {
             throw new IllegalArgumentException("An incarnation has 16 hexadecimal digits, this one has %d characters"
                     .formatted(incarnation.length()));
         }
-    }
-
-    private static TransactionId requireSameIncarnation(List<TransactionId> transactions) {
-        TransactionId first = transactions.get(0);
-        if (transactions.size() > PAGE_MAX) {
-            throw new IllegalArgumentException(
-                    "%d transactions in one step, at most %d are allowed".formatted(transactions.size(), PAGE_MAX));
-        }
-        if (transactions.stream()
-                .anyMatch(other -> !other.incarnation().equals(first.incarnation())
-                        || !other.log().equals(first.log()))) {
-            throw new IllegalArgumentException("The transactions are of more than one incarnation");
-        }
-        return first;
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.log.zookeeper;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.spi.CommitResult;
 import io.distlock.txn.spi.DecisionRecord;
 import java.util.ArrayDeque;
@@ -105,16 +106,11 @@ final class CommitGroups {
 
     private void together(List<Entry> group) {
         Entry first = group.get(0);
-        CompletableFuture<Boolean> all;
-        try {
-            all = decisions.commitAll(
-                    first.session(),
-                    group.stream().map(Entry::commit).toList(),
-                    group.stream().map(Entry::bytes).toList(),
-                    first.acl());
-        } catch (RuntimeException e) {
-            all = CompletableFuture.failedFuture(e);
-        }
+        CompletionStage<Boolean> all = Stages.start(() -> decisions.commitAll(
+                first.session(),
+                group.stream().map(Entry::commit).toList(),
+                group.stream().map(Entry::bytes).toList(),
+                first.acl()));
         all.whenComplete((recorded, failure) -> {
             if (failure != null) {
                 written();
@@ -130,19 +126,8 @@ final class CommitGroups {
     }
 
     private CompletionStage<CommitResult> alone(Entry entry) {
-        CompletionStage<CommitResult> answer;
-        try {
-            answer = decisions.commit(entry.session(), entry.commit(), entry.bytes(), entry.acl());
-        } catch (RuntimeException e) {
-            answer = CompletableFuture.failedStage(e);
-        }
-        return answer.whenComplete((result, failure) -> {
-            if (failure == null) {
-                entry.result().complete(result);
-            } else {
-                entry.result().completeExceptionally(failure);
-            }
-        });
+        return Stages.start(() -> decisions.commit(entry.session(), entry.commit(), entry.bytes(), entry.acl()))
+                .whenComplete(Stages.completing(entry.result()));
     }
 
     private void written() {

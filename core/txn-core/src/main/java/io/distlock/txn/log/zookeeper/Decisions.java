@@ -116,7 +116,8 @@ final class Decisions {
                     Optional<String> next = rest.size() <= limit
                             ? Optional.empty()
                             : Optional.of(new PageCursor(page.get(limit - 1).sequence()).toString());
-                    return BatchedRequests.present(page, transaction -> read(session, transaction))
+                    return Session.BATCHES
+                            .present(page, transaction -> read(session, transaction))
                             .thenApply(records -> new DecisionPage(records, next));
                 });
     }
@@ -162,8 +163,8 @@ final class Decisions {
         return session.multi(gone.stream().map(path -> Op.delete(path, -1)).toList())
                 .thenCompose(code -> code == Code.OK
                         ? CompletableFuture.completedStage(null)
-                        : BatchedRequests.present(
-                                        gone, path -> session.delete(path).thenApply(Optional::of))
+                        : Session.BATCHES
+                                .present(gone, path -> session.delete(path).thenApply(Optional::of))
                                 .thenAccept(codes -> {}));
     }
 

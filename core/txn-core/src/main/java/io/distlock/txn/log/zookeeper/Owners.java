@@ -68,7 +68,7 @@ final class Owners implements Watcher {
                         .toList())
                 .thenCompose(all -> {
                     former.keySet().retainAll(all.stream().map(Known::id).collect(Collectors.toSet()));
-                    return BatchedRequests.present(all, known -> owner(session, known));
+                    return Session.BATCHES.present(all, known -> owner(session, known));
                 });
     }
 

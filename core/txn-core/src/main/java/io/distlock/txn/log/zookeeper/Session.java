@@ -1,5 +1,6 @@
 package io.distlock.txn.log.zookeeper;
 
+import io.distlock.txn.log.BatchedRequests;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * else that went wrong a {@link KeeperException}. Thread-safe.
  */
 final class Session {
+
+    static final BatchedRequests BATCHES = new BatchedRequests(100);
 
     private static final Set<Code> ANSWERS =
             EnumSet.of(Code.OK, Code.NONODE, Code.NODEEXISTS, Code.NOTEMPTY, Code.BADVERSION);

@@ -1,5 +1,6 @@
 package io.distlock.txn.log.zookeeper;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.DecisionLogException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,7 @@ final class ZooKeeperCalls {
 
     private <T extends @Nullable Object> void start(
             CallName name, Function<CompletableFuture<T>, CompletionStage<T>> body, CompletableFuture<T> step) {
-        CompletionStage<T> running;
+
         Future<?> alarm;
         try {
             alarm = timer.schedule(() -> expire(step, name), timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -64,12 +65,7 @@ final class ZooKeeperCalls {
             step.completeExceptionally(new DecisionLogException("The timer was shut down: no " + name, e));
             return;
         }
-        try {
-            running = body.apply(step);
-        } catch (RuntimeException e) {
-            running = CompletableFuture.failedStage(e);
-        }
-        running.whenComplete((value, failure) -> {
+        Stages.start(() -> body.apply(step)).whenComplete((value, failure) -> {
             alarm.cancel(false);
             places.release();
             if (failure == null) {

@@ -6,6 +6,8 @@ import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.log.LogArguments;
+import io.distlock.txn.log.LogListeners;
 import io.distlock.txn.log.PageCursor;
 import io.distlock.txn.spi.CommitResult;
 import io.distlock.txn.spi.Decision;
@@ -60,7 +62,6 @@ import org.slf4j.LoggerFactory;
 public final class ZooKeeperDecisionLog implements DecisionLog {
 
     private static final Logger logger = LoggerFactory.getLogger(ZooKeeperDecisionLog.class);
-    private static final int PAGE_MAX = 1000;
 
     private final CuratorSessions<Session> curator;
     private final LogPaths paths;
@@ -141,7 +142,7 @@ public final class ZooKeeperDecisionLog implements DecisionLog {
      */
     @Override
     public CompletionStage<CommitResult> commit(DecisionRecord decision) {
-        require(decision, Decision.COMMIT);
+        LogArguments.require(decision, Decision.COMMIT);
         TransactionId transaction = decision.transaction();
         return calls.run(new CallName("commit", transaction), step -> {
             Optional<IncarnationManager.OwnIncarnation> own = incarnations.find(transaction.incarnation());
@@ -156,7 +157,7 @@ public final class ZooKeeperDecisionLog implements DecisionLog {
 
     @Override
     public CompletionStage<Resolution> abort(DecisionRecord decision) {
-        require(decision, Decision.ABORT);
+        LogArguments.require(decision, Decision.ABORT);
         TransactionId transaction = decision.transaction();
         return inSession("abort", transaction, session -> ready(session, transaction)
                 .thenCompose(ready -> decisions.abort(session, decision, ready.acl())));
@@ -175,9 +176,7 @@ public final class ZooKeeperDecisionLog implements DecisionLog {
      */
     @Override
     public CompletionStage<List<Owner>> owners(int limit) {
-        if (limit < 1) {
-            throw new IllegalArgumentException("limit is %d, must be at least 1".formatted(limit));
-        }
+        LogArguments.requireOwnerLimit(limit);
         return inSession("listing", "owners", session -> owners.list(session, limit));
     }
 
@@ -189,7 +188,7 @@ public final class ZooKeeperDecisionLog implements DecisionLog {
 
     @Override
     public CompletionStage<DecisionPage> decisions(String incarnation, Optional<String> cursor, int limit) {
-        requireLimit(limit);
+        LogArguments.requirePageLimit(limit);
         long after = PageCursor.after(cursor);
         String directory = paths.directory(incarnation);
         return inSession("listing", directory, session -> root.ready(session)
@@ -220,7 +219,7 @@ public final class ZooKeeperDecisionLog implements DecisionLog {
         if (collected.isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
-        TransactionId first = requireSameIncarnation(collected);
+        TransactionId first = LogArguments.requireSameIncarnation(collected);
         return inSession("collection", first, session -> ready(session, first).thenCompose(ready -> {
             if (incarnations
                     .find(first.incarnation())
@@ -296,32 +295,5 @@ public final class ZooKeeperDecisionLog implements DecisionLog {
             incarnations.end(incarnation);
         }
         return result;
-    }
-
-    private static void require(DecisionRecord decision, Decision expected) {
-        if (decision.decision() != expected) {
-            throw new IllegalArgumentException(
-                    "Record of %s is %s, must be %s".formatted(decision.transaction(), decision.decision(), expected));
-        }
-    }
-
-    private static void requireLimit(int limit) {
-        if (limit < 1 || limit > PAGE_MAX) {
-            throw new IllegalArgumentException("limit is %d, must be 1 to %d".formatted(limit, PAGE_MAX));
-        }
-    }
-
-    private static TransactionId requireSameIncarnation(List<TransactionId> transactions) {
-        TransactionId first = transactions.get(0);
-        if (transactions.size() > PAGE_MAX) {
-            throw new IllegalArgumentException(
-                    "%d transactions in one step, at most %d are allowed".formatted(transactions.size(), PAGE_MAX));
-        }
-        if (transactions.stream()
-                .anyMatch(other -> !other.incarnation().equals(first.incarnation())
-                        || !other.log().equals(first.log()))) {
-            throw new IllegalArgumentException("The transactions are of more than one incarnation");
-        }
-        return first;
     }
 }

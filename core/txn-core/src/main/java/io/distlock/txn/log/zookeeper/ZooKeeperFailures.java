@@ -1,8 +1,8 @@
 package io.distlock.txn.log.zookeeper;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.DecisionLogException;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
@@ -26,8 +26,7 @@ final class ZooKeeperFailures {
     private ZooKeeperFailures() {}
 
     static DecisionLogException describe(CallName name, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof DecisionLogException known) {
             return known;
         }

@@ -56,8 +56,13 @@ abstract class InitiatorTests {
     }
 
     void open(JdbcDecisionLogOptions options, StatementSource statements) throws SQLException {
+        DataSource counted = counting.around(DATA_SOURCE);
         coordinator = new JdbcDecisionLog(
-                counting.around(DATA_SOURCE), "coordinator", options, JdbcRuntime.system(options), statements);
+                new LogPlacement(counted, counted, ""),
+                "coordinator",
+                options,
+                JdbcRuntime.system(options),
+                statements);
         recoverer = JdbcDecisionLog.create(DATA_SOURCE, "recoverer", options);
         incarnation = await(coordinator.incarnation());
         commit = Records.commit(Records.transaction(incarnation, 1));

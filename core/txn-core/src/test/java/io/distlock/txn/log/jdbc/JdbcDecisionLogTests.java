@@ -54,7 +54,7 @@ class JdbcDecisionLogTests {
         AtomicLong now = new AtomicLong();
         JdbcRuntime real = JdbcRuntime.system(OPTIONS);
         JdbcDecisionLog log = keep(new JdbcDecisionLog(
-                dataSource,
+                new LogPlacement(dataSource, dataSource, ""),
                 "test",
                 OPTIONS,
                 new JdbcRuntime(
@@ -253,7 +253,7 @@ class JdbcDecisionLogTests {
         List<ExecutorService> owned = new ArrayList<>(real.owned());
         owned.add(timer);
         return keep(new JdbcDecisionLog(
-                source,
+                new LogPlacement(source, source, ""),
                 "test",
                 OPTIONS,
                 new JdbcRuntime(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.distlock.jdbc.SqlDialect;
+import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.spi.DecisionRecord;
 import java.sql.SQLException;
 import java.util.List;
@@ -35,7 +36,7 @@ class PostgresRecordInTransactionIT extends InitiatorTests {
         assertThatExceptionOfType(SQLException.class)
                 .isThrownBy(() -> coordinator.commitIn(initiator, commit))
                 .withMessageContaining("late_id_key")
-                .matches(JdbcDecisionLog::meansRollback);
+                .matches(SqlFailure::meansRollback);
 
         assertThat(isWorkDone()).isFalse();
         assertThat(await(recoverer.read(commit.transaction()))).isEmpty();
@@ -70,7 +71,7 @@ class PostgresRecordInTransactionIT extends InitiatorTests {
 
         assertThatExceptionOfType(SQLException.class)
                 .isThrownBy(() -> coordinator.commitIn(initiator, commit))
-                .matches(JdbcDecisionLog::meansRollback);
+                .matches(SqlFailure::meansRollback);
 
         assertThat(isWorkDone()).isFalse();
         assertThat(await(recoverer.read(commit.transaction()))).isEmpty();

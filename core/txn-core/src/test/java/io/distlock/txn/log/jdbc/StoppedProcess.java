@@ -28,6 +28,11 @@ final class StoppedProcess {
                 running.wallClock(),
                 running.random(),
                 running.owned());
-        return new JdbcDecisionLog(dataSource, "stopped", options, stopped, new StatementSource(options));
+        return new JdbcDecisionLog(
+                new LogPlacement(dataSource, dataSource, ""),
+                "stopped",
+                options,
+                stopped,
+                new StatementSource(options));
     }
 }

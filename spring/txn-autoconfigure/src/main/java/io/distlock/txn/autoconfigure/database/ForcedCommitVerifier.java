@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -138,7 +137,7 @@ public final class ForcedCommitVerifier implements TransactionEngineCustomizer, 
                     HeuristicOutcome.COMMITTED,
                     "An operator committed the branch, but its transaction was aborted",
                     clock.instant());
-            await(logs.note(heuristic));
+            Waits.get(logs.note(heuristic));
             engine.resolver().report(heuristic);
         }
         forced.verified(branch);
@@ -149,19 +148,15 @@ public final class ForcedCommitVerifier implements TransactionEngineCustomizer, 
     private Optional<Decision> decisionFor(BranchId branch, ForeignLogs logs)
             throws ExecutionException, InterruptedException {
         TransactionId transaction = branch.transaction();
-        ForeignLogs.State state = await(logs.read(transaction));
+        // The calls of ForeignLogs complete within a bounded time.
+        ForeignLogs.State state = Waits.get(logs.read(transaction));
         if (state.decision().isPresent()) {
             return state.decision().map(record -> record.decisionFor(branch));
         }
         Instant now = clock.instant();
         Instant since = undecidedSince.computeIfAbsent(branch, first -> now);
         return state.orphaned() || now.isAfter(since.plus(patience))
-                ? Optional.of(await(logs.abort(transaction)).decisionFor(branch))
+                ? Optional.of(Waits.get(logs.abort(transaction)).decisionFor(branch))
                 : Optional.empty();
-    }
-
-    /** The calls of {@link ForeignLogs} complete within a bounded time. */
-    private static <T> T await(CompletionStage<T> call) throws ExecutionException, InterruptedException {
-        return Waits.get(call);
     }
 }

@@ -23,6 +23,10 @@ import org.springframework.util.ClassUtils;
  */
 public final class HibernateSessions {
 
+    /** Whether JPA and Spring's support for it are on the class path. */
+    public static final boolean HAS_JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
+            && isPresent("jakarta.persistence.EntityManager");
+
     private static final boolean ARE_POSSIBLE = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
             && isPresent("org.hibernate.engine.spi.SharedSessionContractImplementor");
 

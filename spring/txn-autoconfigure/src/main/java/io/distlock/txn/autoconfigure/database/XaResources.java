@@ -134,11 +134,6 @@ public final class XaResources implements ParticipantSource {
         return housekeeper;
     }
 
-    /** Closes what was opened for a resource. */
-    public void close(XaParticipant participant) {
-        participant.close();
-    }
-
     @Override
     public Collection<XaParticipant> participants() {
         List<XaResourceBean> all = beans();

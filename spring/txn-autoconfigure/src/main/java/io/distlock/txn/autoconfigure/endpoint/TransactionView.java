@@ -119,36 +119,22 @@ record TransactionView(
         }
 
         Branch asSettleable() {
-            return new Branch(
-                    branch,
-                    participant,
-                    target,
-                    state,
-                    attempts,
-                    lastError,
-                    preparedFor,
-                    true,
-                    arguments,
-                    argumentsNote,
-                    role);
+            return annotated(true, arguments, argumentsNote, role);
         }
 
         Branch withArguments(@Nullable Map<String, String> values, @Nullable String note) {
-            return new Branch(
-                    branch,
-                    participant,
-                    target,
-                    state,
-                    attempts,
-                    lastError,
-                    preparedFor,
-                    settleable,
-                    values,
-                    note,
-                    role);
+            return annotated(settleable, values, note, role);
         }
 
         Branch with(Role described) {
+            return annotated(settleable, arguments, argumentsNote, described);
+        }
+
+        private Branch annotated(
+                @Nullable Boolean canSettle,
+                @Nullable Map<String, String> values,
+                @Nullable String note,
+                @Nullable Role described) {
             return new Branch(
                     branch,
                     participant,
@@ -157,9 +143,9 @@ record TransactionView(
                     attempts,
                     lastError,
                     preparedFor,
-                    settleable,
-                    arguments,
-                    argumentsNote,
+                    canSettle,
+                    values,
+                    note,
                     described);
         }
 
@@ -275,8 +261,7 @@ record TransactionView(
         } else {
             all.add(Branch.of(branch, doubtful.branch().participant()).inDoubt(preparedFor));
         }
-        return new TransactionView(
-                id, log, name, state, since, age, all, decision, rollbackCause, doubt, waitingFor, origin);
+        return withBranches(all);
     }
 
     static TransactionView of(String log, PendingMessages.Pending messages) {
@@ -295,24 +280,16 @@ record TransactionView(
                         messages.attempts(),
                         messages.lastError().map(OutsideText::of).orElse(null))
                 .asSettleable());
-        return new TransactionView(
-                id, log, name, state, since, age, all, decision, rollbackCause, doubt, waitingFor, origin);
+        return withBranches(all);
     }
 
     TransactionView mapBranches(UnaryOperator<Branch> change) {
+        return withBranches(branches.stream().map(change).toList());
+    }
+
+    private TransactionView withBranches(List<Branch> all) {
         return new TransactionView(
-                id,
-                log,
-                name,
-                state,
-                since,
-                age,
-                branches.stream().map(change).toList(),
-                decision,
-                rollbackCause,
-                doubt,
-                waitingFor,
-                origin);
+                id, log, name, state, since, age, all, decision, rollbackCause, doubt, waitingFor, origin);
     }
 
     TransactionView with(@Nullable String knownName, Origin known) {

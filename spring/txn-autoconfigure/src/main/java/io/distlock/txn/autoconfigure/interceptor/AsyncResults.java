@@ -1,13 +1,12 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import io.distlock.spring.Supertypes;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.stream.BaseStream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapterRegistry;
-import org.springframework.util.ClassUtils;
 
 /** The return types whose work can continue after their method has returned. */
 public final class AsyncResults {
@@ -26,16 +25,7 @@ public final class AsyncResults {
 
     public static boolean includes(Class<?> type) {
         return LATER.stream().anyMatch(later -> later.isAssignableFrom(type))
-                || hasSupertypeIn(type, LATER_NAMES)
+                || Supertypes.include(type, LATER_NAMES::contains)
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
-    }
-
-    private static boolean hasSupertypeIn(Class<?> type, List<String> names) {
-        for (@Nullable Class<?> current = type; current != null; current = current.getSuperclass()) {
-            if (names.contains(current.getName())) {
-                return true;
-            }
-        }
-        return ClassUtils.getAllInterfacesForClassAsSet(type).stream().anyMatch(i -> names.contains(i.getName()));
     }
 }

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.interceptor;
 import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.spring.proxy.Findings;
 import io.distlock.spring.spel.ExpressionScope;
 import io.distlock.spring.spel.ExpressionVariables;
 import io.distlock.spring.spel.MethodExpression;
@@ -48,9 +49,7 @@ final class BusinessKey {
         } catch (Exception | StackOverflowError | LinkageError e) { // toString() of an entity can be cyclic
 
             problems.report(
-                    TransactionProblem.BUSINESS_KEY_FAILED,
-                    DistributedTransactionConfigurationException.describe(method),
-                    new Detail(OutsideText.of(e)));
+                    TransactionProblem.BUSINESS_KEY_FAILED, Findings.describe(method), new Detail(OutsideText.of(e)));
             return Optional.empty();
         }
     }

@@ -59,7 +59,7 @@ public final class DistributedTransactionAdvisor extends AbstractPointcutAdvisor
         return attributes.obtain();
     }
 
-    private static final class AnnotatedPointcut extends StaticMethodMatcherPointcut {
+    static final class AnnotatedPointcut extends StaticMethodMatcherPointcut {
 
         AnnotatedPointcut() {
             setClassFilter(DistributedTransactionAttributeSource::isCandidate);

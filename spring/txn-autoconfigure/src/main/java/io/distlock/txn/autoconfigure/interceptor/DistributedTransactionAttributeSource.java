@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.interceptor;
 
 import io.distlock.diagnostics.Problems;
 import io.distlock.spring.AnnotatedClasses;
+import io.distlock.spring.proxy.Findings;
 import io.distlock.spring.settings.DurationAttribute;
 import io.distlock.spring.spel.ExpressionVariables;
 import io.distlock.txn.DistributedTransaction;
@@ -182,7 +183,7 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
     private Optional<Duration> timeout(DistributedTransaction annotation, Method method) {
         DurationAttribute timeout = new DurationAttribute(
                 "timeout",
-                "@DistributedTransaction on " + DistributedTransactionConfigurationException.describe(method),
+                "@DistributedTransaction on " + Findings.describe(method),
                 TransactionOptions.of("any")::withTimeout,
                 problems);
         return text(method, "timeout", annotation.timeout())

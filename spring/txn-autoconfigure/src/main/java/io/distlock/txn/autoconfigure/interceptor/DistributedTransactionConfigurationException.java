@@ -1,10 +1,9 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import io.distlock.spring.proxy.Findings;
 import io.distlock.txn.DistributedTransactionException;
 import java.io.Serial;
 import java.lang.reflect.Method;
-import java.util.Arrays;
-import java.util.stream.Collectors;
 
 /**
  * A method with {@link io.distlock.txn.DistributedTransaction} that cannot work as it is written: mend the annotation, the method or its
@@ -20,8 +19,8 @@ public class DistributedTransactionConfigurationException extends DistributedTra
     private final String action;
 
     DistributedTransactionConfigurationException(Method method, String problem, String action) {
-        super("@DistributedTransaction on %s: %s. %s".formatted(describe(method), problem, action));
-        this.method = describe(method);
+        super("@DistributedTransaction on %s: %s. %s".formatted(Findings.describe(method), problem, action));
+        this.method = Findings.describe(method);
         this.problem = problem;
         this.action = action;
     }
@@ -39,12 +38,5 @@ public class DistributedTransactionConfigurationException extends DistributedTra
     /** What to do about it, as a sentence. */
     public String action() {
         return action;
-    }
-
-    static String describe(Method method) {
-        String parameters = Arrays.stream(method.getParameterTypes())
-                .map(Class::getSimpleName)
-                .collect(Collectors.joining(", ", "(", ")"));
-        return method.getDeclaringClass().getName() + "." + method.getName() + parameters;
     }
 }

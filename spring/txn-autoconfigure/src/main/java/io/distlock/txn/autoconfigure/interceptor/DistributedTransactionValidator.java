@@ -4,7 +4,8 @@ import io.distlock.diagnostics.Problems;
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.LaterBeans;
 import io.distlock.spring.proxy.ProxyBypassCheck;
-import io.distlock.spring.settings.ValueBindHandler;
+import io.distlock.spring.settings.ApplicationProblems;
+import io.distlock.txn.autoconfigure.Integration;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -13,71 +14,55 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.Environment;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
  * Fails startup if an annotated method, also one of a lazy bean, cannot run in its transaction. Runs the {@link ProxyBypassCheck} for
  * transactions. Thread-safe.
  */
-public final class DistributedTransactionValidator
-        implements BeanPostProcessor, SmartInitializingSingleton, BeanFactoryAware, Ordered {
+public final class DistributedTransactionValidator implements BeanPostProcessor, SmartInitializingSingleton, Ordered {
 
     private final Supplier<DistributedTransactionAdvisor> advisor;
     private final Problems problems;
     private final Consumer<String> logs;
     private final Map<Class<?>, Set<Method>> annotatedMethods = new ConcurrentHashMap<>();
-    private @Nullable ConfigurableListableBeanFactory beans;
-    private @Nullable ProxyBypassCheck bypasses;
+    private final ConfigurableListableBeanFactory beans;
+    private final ProxyBypassCheck bypasses;
 
     /**
      * @param advisor asked for only when the first annotated class is met, as {@code ObjectProvider::getObject}
      * @param logs told the logs that annotations name
      */
     public DistributedTransactionValidator(
-            Supplier<DistributedTransactionAdvisor> advisor, Consumer<String> logs, Problems problems) {
+            Supplier<DistributedTransactionAdvisor> advisor,
+            Consumer<String> logs,
+            ConfigurableListableBeanFactory beans,
+            Integration integration) {
         this.advisor = advisor;
-        this.problems = problems;
+        this.problems = ApplicationProblems.of(beans);
         this.logs = logs;
-    }
-
-    @Override
-    public void setBeanFactory(BeanFactory factory) {
-        if (factory instanceof ConfigurableListableBeanFactory all) {
-            beans = all;
-            boolean isJta = ValueBindHandler.booleanOf(
-                            all.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class),
-                            "distlock.txn.xa.enabled")
-                    .orElse(false);
-            bypasses = new ProxyBypassCheck(new TransactionAnnotation(isJta), all, problems);
-        }
+        this.beans = beans;
+        this.bypasses =
+                new ProxyBypassCheck(new TransactionAnnotation(integration == Integration.JTA), beans, problems);
     }
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (beans != null) {
-            for (Class<?> type : LaterBeans.types(beans)) {
-                methodsOf(type);
-            }
-            beans.getBeanProvider(RequiredWritesAdvisor.class)
-                    .ifAvailable(writes -> annotatedMethods.forEach(
-                            (type, methods) -> methods.forEach(method -> writes.validate(method, type))));
+        for (Class<?> type : LaterBeans.types(beans)) {
+            methodsOf(type);
         }
-        if (bypasses != null) {
-            bypasses.afterSingletonsInstantiated();
-        }
+        beans.getBeanProvider(RequiredWritesAdvisor.class)
+                .ifAvailable(writes -> annotatedMethods.forEach(
+                        (type, methods) -> methods.forEach(method -> writes.validate(method, type))));
+        bypasses.afterSingletonsInstantiated();
     }
 
     /** After the proxies are made. */
@@ -90,7 +75,7 @@ public final class DistributedTransactionValidator
     @Override
     public Object postProcessBeforeInitialization(Object bean, String beanName) {
         checkedMethods(bean);
-        return bypasses == null ? bean : bypasses.postProcessBeforeInitialization(bean, beanName);
+        return bypasses.postProcessBeforeInitialization(bean, beanName);
     }
 
     /** @throws DistributedTransactionConfigurationException if the proxy of the bean does not reach an annotated method */
@@ -104,7 +89,7 @@ public final class DistributedTransactionValidator
                 requireInInterface(method, bean);
             }
         }
-        return bypasses == null ? bean : bypasses.postProcessAfterInitialization(bean, beanName);
+        return bypasses.postProcessAfterInitialization(bean, beanName);
     }
 
     private Set<Method> checkedMethods(Object bean) {
@@ -128,7 +113,7 @@ public final class DistributedTransactionValidator
                 DistributedTransactionAttribute attribute =
                         advisor.get().attributes().getTransactionAttribute(method, type);
                 KotlinResults.check("@DistributedTransaction", method, type, problems);
-                if (attribute != null && beans != null) {
+                if (attribute != null) {
                     InDoubtRetryCheck.check(method, type, attribute, beans);
                 }
                 if (attribute != null && !attribute.log().isEmpty()) {

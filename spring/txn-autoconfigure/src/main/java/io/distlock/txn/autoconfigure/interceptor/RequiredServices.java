@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
 import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.spring.proxy.Findings;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Propagation;
@@ -63,10 +64,7 @@ final class RequiredServices {
                 beans.getBeanProvider(CallableServices.class).getIfAvailable();
         if (services == null) {
             if (!ServiceList.areReplacedInTest(environment)) {
-                ApplicationProblems.of(beans)
-                        .report(
-                                CallProblem.UNCHECKED_WRITES,
-                                DistributedTransactionConfigurationException.describe(method));
+                ApplicationProblems.of(beans).report(CallProblem.UNCHECKED_WRITES, Findings.describe(method));
             }
             return List.of();
         }

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -60,14 +61,16 @@ public final class JoinedConnectionsConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static JoinedDataSources joinedDataSources(SetupChecks checks) {
-        return new JoinedDataSources(checks);
+    static JoinedDataSources joinedDataSources(
+            SetupChecks checks, ConfigurableListableBeanFactory beans, Environment environment) {
+        return new JoinedDataSources(checks, beans, environment);
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static JoinedManagers joinedTransactionManagers(SetupChecks checks) {
-        return new JoinedManagers(checks);
+    static JoinedManagers joinedTransactionManagers(
+            SetupChecks checks, ConfigurableListableBeanFactory beans, Environment environment) {
+        return new JoinedManagers(checks, beans, environment);
     }
 
     @Bean

@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
@@ -29,24 +28,12 @@ import org.springframework.util.StringUtils;
 /** Connects a known routing {@code DataSource} to the proxies of its targets inside a distributed transaction. Thread-safe. */
 final class JoinedRouter implements DataSourceProxies.Connections {
 
-    /** The targets that were seen at startup. */
-    interface Targets {
-
-        /** Returns what replaces a target, which can be the target itself. */
-        DataSource join(DataSource target, String name);
-
-        /** As {@link #join}; empty for a target that was not seen. */
-        Optional<DataSource> replacementOf(DataSource target);
-
-        boolean isExempt(DataSource target);
-    }
-
     private static final String RESOLVED = "resolvedDataSources";
     private static final String RESOLVED_DEFAULT = "resolvedDefaultDataSource";
 
     private final DataSource router;
     private final String name;
-    private final Targets targets;
+    private final JoinedDataSources targets;
 
     /** What replaces each target. Filled before the router is published. */
     private final List<DataSource> replacements = new ArrayList<>();
@@ -57,7 +44,7 @@ final class JoinedRouter implements DataSourceProxies.Connections {
     /** Identifies the {@code @DSTransactional} method of the thread; null for Spring's router. */
     private final @Nullable Method dynamicTransaction;
 
-    private JoinedRouter(DataSource router, String name, Targets targets) {
+    private JoinedRouter(DataSource router, String name, JoinedDataSources targets) {
         this.router = router;
         this.name = name;
         this.targets = targets;
@@ -78,7 +65,7 @@ final class JoinedRouter implements DataSourceProxies.Connections {
     }
 
     /** Joins the router's targets, and leaves the application's own map of them unchanged. */
-    static JoinedRouter of(DataSource router, String name, Targets targets) {
+    static JoinedRouter of(DataSource router, String name, JoinedDataSources targets) {
         JoinedRouter joined = new JoinedRouter(router, name, targets);
         if (router instanceof AbstractRoutingDataSource spring) {
             joined.joinTargets(spring);

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.LibraryHook;
+import io.distlock.spring.Supertypes;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;
@@ -29,11 +30,12 @@ final class MyBatisFlex {
     private MyBatisFlex() {}
 
     static boolean isManager(Object manager) {
-        return inherits(manager.getClass(), "com.mybatisflex.spring.FlexTransactionManager");
+        return Supertypes.include(manager.getClass(), "com.mybatisflex.spring.FlexTransactionManager"::equals);
     }
 
     static boolean isDataSource(DataSource dataSource) {
-        return !AopUtils.isAopProxy(dataSource) && inherits(dataSource.getClass(), LibraryHook.FLEX_DATA_SOURCE.owner);
+        return !AopUtils.isAopProxy(dataSource)
+                && Supertypes.include(dataSource.getClass(), LibraryHook.FLEX_DATA_SOURCE.owner::equals);
     }
 
     /** Whether this thread is in a transaction of the library. Spring does not know those of {@code Db.tx}. */
@@ -91,9 +93,5 @@ final class MyBatisFlex {
 
     private static Method selectorOf(DataSource flex) {
         return Objects.requireNonNull(ReflectionUtils.findMethod(flex.getClass(), LibraryHook.FLEX_DATA_SOURCE.member));
-    }
-
-    private static boolean inherits(@Nullable Class<?> type, String name) {
-        return type != null && (type.getName().equals(name) || inherits(type.getSuperclass(), name));
     }
 }

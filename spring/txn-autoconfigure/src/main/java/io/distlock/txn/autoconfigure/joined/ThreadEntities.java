@@ -1,20 +1,15 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.springframework.util.ClassUtils;
 
 /**
  * The JPA entities that a thread had before a method, as with open-in-view, and that a rollback detaches. It works in every mode, and
  * without JPA. Confined to the thread.
  */
 public final class ThreadEntities {
-
-    private static final boolean HAS_JPA = Stream.of(
-                    "org.springframework.orm.jpa.EntityManagerHolder", "jakarta.persistence.EntityManager")
-            .allMatch(type -> ClassUtils.isPresent(type, ThreadEntities.class.getClassLoader()));
 
     static final ThreadEntities NONE = new ThreadEntities(() -> {}, Optional::empty);
 
@@ -28,16 +23,16 @@ public final class ThreadEntities {
 
     /** Whether a context of this thread may have changes that no statement shows yet. */
     public static boolean mayHaveUnflushedChanges() {
-        return HAS_JPA && JpaWork.mayHaveUnflushedChanges();
+        return HibernateSessions.HAS_JPA && JpaWork.mayHaveUnflushedChanges();
     }
 
     /** Returns a value that is empty without such changes, and otherwise differs after a further one. */
     public static List<Object> unflushedChanges() {
-        return HAS_JPA ? JpaWork.unflushedChanges() : List.of();
+        return HibernateSessions.HAS_JPA ? JpaWork.unflushedChanges() : List.of();
     }
 
     public static ThreadEntities capture() {
-        return HAS_JPA ? JpaWork.captureEntities() : NONE;
+        return HibernateSessions.HAS_JPA ? JpaWork.captureEntities() : NONE;
     }
 
     /** Adds the entities that were loaded since, because lazy associations of the earlier ones can lead to them. */

@@ -131,7 +131,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     @Override
     protected boolean isExistingTransaction(Object transaction) {
-        return ((TransactionObject) transaction).exists();
+        return ((TransactionObject) transaction).current != null;
     }
 
     @Override
@@ -141,13 +141,13 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         }
         TransactionObject object = (TransactionObject) transaction;
         // The work of a @Transactional test stays in the test's transaction, as it does without the annotation.
-        boolean isInTest = mode.canNestInLocalTransaction() && object.isInLocal() && TestTransactions.isActive();
+        boolean isInTest = mode.canNestInLocalTransaction() && object.isInLocal && TestTransactions.isActive();
         ThreadTransaction begun = definition instanceof ExistingTransactionDefinition joining
                 ? ThreadTransaction.join(joining.engine(), joining.transaction())
-                : begin(definition, object.isInWritingLocal() && !isInTest);
-        object.begun(begun);
+                : begin(definition, object.isInWritingLocal && !isInTest);
+        object.current = begun;
         try {
-            mode.begun(begun, object.isInLocal() && !isInTest);
+            mode.begun(begun, object.isInLocal && !isInTest);
         } catch (RuntimeException e) {
             begun.close();
             throw e;
@@ -259,17 +259,22 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         if (status.isNewTransaction()
                 && status.isNewSynchronization()
                 && !transaction(status).current().work().takesEntities()) {
-            try {
-                // Joined connections flush shared contexts after the before-commit callbacks.
-                boolean flushesLater = ConnectionWork.current().runsLocalTransactions();
-                UnboundEntityManagers.requireNone(
-                        TransactionSynchronizationManager.getSynchronizations().stream()
-                                .filter(one -> !flushesLater || !SynchronizationKind.PERSISTENCE_CONTEXT.matches(one))
-                                .toList(),
-                        transaction(status).current().transaction().options().name());
-            } catch (IllegalTransactionStateException e) {
-                setRollbackOnly(status, e);
-            }
+            rejectUnboundEntityManagers(status);
+        }
+    }
+
+    /** An {@code EntityManager} that was used outside a local transaction belongs to no database transaction, so its changes would be lost. */
+    private void rejectUnboundEntityManagers(DefaultTransactionStatus status) {
+        // Joined connections flush shared contexts after the before-commit callbacks.
+        boolean flushesLater = ConnectionWork.current().runsLocalTransactions();
+        if (TransactionSynchronizationManager.getSynchronizations().stream()
+                .filter(one -> !flushesLater || !SynchronizationKind.PERSISTENCE_CONTEXT.matches(one))
+                .anyMatch(one -> SynchronizationKind.of(one).isOrm())) {
+            String name = transaction(status).current().transaction().options().name();
+            setRollbackOnly(
+                    status,
+                    TransactionProblem.ENTITY_MANAGER_OUTSIDE_TRANSACTION.rejection(
+                            IllegalTransactionStateException::new, name));
         }
     }
 
@@ -334,24 +339,8 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
             this.isInLocal = isInLocal;
         }
 
-        boolean isInLocal() {
-            return isInLocal;
-        }
-
-        boolean isInWritingLocal() {
-            return isInWritingLocal;
-        }
-
-        boolean exists() {
-            return current != null;
-        }
-
         ThreadTransaction current() {
             return Objects.requireNonNull(current, "No distributed transaction");
-        }
-
-        void begun(ThreadTransaction transaction) {
-            current = transaction;
         }
 
         @Override

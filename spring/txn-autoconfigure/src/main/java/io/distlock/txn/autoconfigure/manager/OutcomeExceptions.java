@@ -2,9 +2,9 @@ package io.distlock.txn.autoconfigure.manager;
 
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
-import io.distlock.txn.HeuristicOutcomeException;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.engine.TransactionEngine;
 import java.io.Serial;
 import java.util.Optional;
 import org.springframework.transaction.HeuristicCompletionException;
@@ -36,16 +36,8 @@ public final class OutcomeExceptions {
                     inDoubt.cause()));
         }
         if (outcome instanceof Outcome.Mixed mixed) {
-            return Optional.of(new HeuristicCompletionException(
-                    state(mixed),
-                    new HeuristicOutcomeException(
-                            mixed,
-                            "%s was to %s, but %d of its branches completed heuristically: %s"
-                                    .formatted(
-                                            name(transaction),
-                                            mixed.committed() ? "commit" : "roll back",
-                                            mixed.heuristics().size(),
-                                            mixed.heuristics()))));
+            return Optional.of(
+                    new HeuristicCompletionException(state(mixed), TransactionEngine.heuristic(transaction, mixed)));
         }
         return Optional.empty();
     }

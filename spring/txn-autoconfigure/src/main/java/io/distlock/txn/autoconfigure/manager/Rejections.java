@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.manager;
 
+import io.distlock.diagnostics.CauseChain;
 import io.distlock.diagnostics.Rejection;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.AdoptingTransaction;
@@ -14,17 +15,13 @@ import java.util.stream.Stream;
  */
 public final class Rejections {
 
-    private static final int CAUSES_MAX = 20;
     private static final String MISSING_PARENT = "23503";
 
     private Rejections() {}
 
     /** Keeps the reason for the vote, if the root cause of the failure carries a problem. */
     public static void record(AdoptingTransaction call, Throwable failure) {
-        Throwable root = failure;
-        for (int depth = 0; depth < CAUSES_MAX && root.getCause() != null; depth++) {
-            root = root.getCause();
-        }
+        Throwable root = CauseChain.rootOf(failure);
         if (Rejection.problemOf(root).isPresent()) {
             call.writes().rejected(Objects.requireNonNullElse(root.getMessage(), root.toString()));
         } else if (root instanceof SQLException sql

@@ -13,7 +13,6 @@ import io.distlock.txn.autoconfigure.manager.ManualBindingCheck;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
-import io.distlock.txn.xa.XaUserTransaction;
 import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.UserTransaction;
@@ -60,7 +59,7 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
             Duration timeout,
             Supplier<Optional<DataSource>> dataSource,
             Problems problems) {
-        super(new XaUserTransaction(transactions), transactions);
+        super(transactions);
         setTransactionSynchronizationRegistry(new XaSynchronizationRegistry(transactions));
         this.transactions = transactions;
         this.isolation = new CalledMethodIsolation(transactions, problems);

@@ -19,7 +19,6 @@ import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
-import io.distlock.txn.xa.XaUserTransaction;
 import jakarta.transaction.TransactionManager;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -35,6 +34,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.jta.UserTransactionAdapter;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -75,8 +75,8 @@ public final class DistributedTransactionXaAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    XaUserTransaction userTransaction(XaTransactionManager transactions) {
-        return new XaUserTransaction(transactions);
+    UserTransactionAdapter userTransaction(XaTransactionManager transactions) {
+        return new UserTransactionAdapter(transactions);
     }
 
     @Bean

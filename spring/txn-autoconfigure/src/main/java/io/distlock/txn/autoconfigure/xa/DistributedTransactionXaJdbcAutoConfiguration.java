@@ -29,19 +29,25 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(XaResources.class)
 public final class DistributedTransactionXaJdbcAutoConfiguration {
 
+    /** Makes data sources whose connections take part in transactions, with a pool by HikariCP. What it returns has to be a bean. */
     @Bean
-    @ConditionalOnMissingBean(XADataSourceWrapper.class)
-    PooledXaDataSourceWrapper xaDataSourceWrapper(
+    @ConditionalOnMissingBean
+    XADataSourceWrapper xaDataSourceWrapper(
             ObjectProvider<XaTransactionManager> transactions,
             XaResources resources,
             XaProperties properties,
             Environment environment,
             ConfigurableListableBeanFactory beans) {
-        return new PooledXaDataSourceWrapper(
-                transactions::getObject,
-                resources,
-                properties,
-                pool -> Binder.get(environment).bind("spring.datasource.hikari", Bindable.ofInstance(pool)),
-                new PoolDriverSettings(beans));
+        return dataSource -> {
+            HikariDataSource pool = new HikariDataSource();
+            Binder.get(environment).bind("spring.datasource.hikari", Bindable.ofInstance(pool));
+            return XaPoolDataSource.of(
+                    dataSource,
+                    pool,
+                    transactions::getObject,
+                    resources,
+                    properties.carryDecisions(),
+                    bean -> new PoolDriverSettings(beans).apply(bean, dataSource, pool.getDataSourceProperties()));
+        };
     }
 }

@@ -26,10 +26,16 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(XaResources.class)
 public final class DistributedTransactionXaJmsAutoConfiguration {
 
+    /** Makes connection factories whose sessions take part in transactions, with a pool by pooled-jms. What it returns has to be a bean. */
     @Bean
-    @ConditionalOnMissingBean(XAConnectionFactoryWrapper.class)
-    PooledXaConnectionFactoryWrapper xaConnectionFactoryWrapper(
+    @ConditionalOnMissingBean
+    XAConnectionFactoryWrapper xaConnectionFactoryWrapper(
             ObjectProvider<XaTransactionManager> transactions, XaResources resources, XaProperties properties) {
-        return new PooledXaConnectionFactoryWrapper(transactions::getObject, resources, properties);
+        return broker -> {
+            XaPoolConnectionFactory pool = new XaPoolConnectionFactory(broker, transactions::getObject, resources);
+            pool.setMaxConnections(properties.jms().maxConnections());
+            pool.setMaxSessionsPerConnection(properties.jms().maxSessionsPerConnection());
+            return pool;
+        };
     }
 }

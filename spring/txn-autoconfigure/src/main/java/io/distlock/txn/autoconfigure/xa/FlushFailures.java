@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.spring.Supertypes;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
@@ -25,11 +26,6 @@ record FlushFailures(ObjectProvider<PersistenceExceptionTranslator> translators)
 
     /** By name, because JPA is optional. */
     private static boolean isOfJpa(Throwable failure) {
-        for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
-            if (type.getName().equals(PERSISTENCE_EXCEPTION)) {
-                return true;
-            }
-        }
-        return false;
+        return Supertypes.include(failure.getClass(), PERSISTENCE_EXCEPTION::equals);
     }
 }

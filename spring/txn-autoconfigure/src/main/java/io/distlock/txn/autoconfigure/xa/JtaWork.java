@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.diagnostics.Problems;
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
@@ -8,18 +9,12 @@ import io.distlock.txn.conflict.RowChanges;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.xa.XaTransaction;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** Connects the JTA view of a distributed transaction with Spring's, once a resource has asked for it. Confined to its thread. */
 final class JtaWork implements ConnectionWork {
-
-    private static final boolean HAS_JPA = Stream.of(
-                    "org.springframework.orm.jpa.EntityManagerHolder", "jakarta.persistence.EntityManager")
-            .allMatch(type -> ClassUtils.isPresent(type, JtaWork.class.getClassLoader()));
 
     private final XaTransaction transaction;
     private final FlushFailures flushFailures;
@@ -32,11 +27,11 @@ final class JtaWork implements ConnectionWork {
 
     JtaWork(XaTransaction transaction, FlushFailures flushFailures, JtaSecondLevelCaches caches, Problems problems) {
         this.transaction = transaction;
-        if (HAS_JPA) {
+        if (HibernateSessions.HAS_JPA) {
             ThreadTransaction.current().ifPresent(caches::track);
         }
         this.flushFailures = flushFailures;
-        this.contexts = HAS_JPA && transaction.transaction() instanceof IncomingCall
+        this.contexts = HibernateSessions.HAS_JPA && transaction.transaction() instanceof IncomingCall
                 ? Optional.of(new PersistenceContexts(problems))
                 : Optional.empty();
     }

@@ -2,24 +2,23 @@ package io.distlock.txn.autoconfigure.xa;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
+import io.distlock.txn.xa.DelegatingCommonDataSource;
 import io.distlock.txn.xa.UnpooledXaDataSource;
-import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
-import java.util.logging.Logger;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** Logs in with the current credentials of a pool if it has a user name, and otherwise with those of the driver. Thread-safe. */
-final class PoolCredentialsXaDataSource implements XADataSource {
+final class PoolCredentialsXaDataSource extends DelegatingCommonDataSource implements XADataSource {
 
     private final XADataSource target;
     private final HikariDataSource pool;
 
     PoolCredentialsXaDataSource(XADataSource target, HikariDataSource pool) {
+        super(target);
         this.target = target;
         this.pool = pool;
     }
@@ -48,30 +47,5 @@ final class PoolCredentialsXaDataSource implements XADataSource {
     @Override
     public XAConnection getXAConnection(String user, String password) throws SQLException {
         return target.getXAConnection(user, password);
-    }
-
-    @Override
-    public PrintWriter getLogWriter() throws SQLException {
-        return target.getLogWriter();
-    }
-
-    @Override
-    public void setLogWriter(PrintWriter out) throws SQLException {
-        target.setLogWriter(out);
-    }
-
-    @Override
-    public int getLoginTimeout() throws SQLException {
-        return target.getLoginTimeout();
-    }
-
-    @Override
-    public void setLoginTimeout(int seconds) throws SQLException {
-        target.setLoginTimeout(seconds);
-    }
-
-    @Override
-    public Logger getParentLogger() throws SQLFeatureNotSupportedException {
-        return target.getParentLogger();
     }
 }

@@ -61,7 +61,7 @@ final class XaPoolConnectionFactory extends JmsPoolXAConnectionFactory implement
         stop();
         XaParticipant named = participant;
         if (named != null) {
-            resources.close(named);
+            named.close();
         }
     }
 

@@ -112,7 +112,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
         pool.close();
         XaParticipant named = participant.get();
         if (named != null) {
-            resources.close(named);
+            named.close();
         }
     }
 

@@ -1,4 +1,4 @@
-package io.distlock.txn.log.zookeeper;
+package io.distlock.txn.log;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,24 +8,26 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Sends many requests in batches, so that one call does not fill the queue of the server. */
-final class BatchedRequests {
+public final class BatchedRequests {
 
-    private static final int TOGETHER_MAX = 100;
+    private final int size;
 
-    private BatchedRequests() {}
+    public BatchedRequests(int size) {
+        this.size = size;
+    }
 
     /** Those that were there, in their order; fails if one failed. */
-    static <T, R> CompletionStage<List<R>> present(
+    public <T, R> CompletionStage<List<R>> present(
             List<T> wanted, Function<T, ? extends CompletionStage<Optional<R>>> ask) {
         return after(wanted, ask, List.of());
     }
 
-    private static <T, R> CompletionStage<List<R>> after(
+    private <T, R> CompletionStage<List<R>> after(
             List<T> wanted, Function<T, ? extends CompletionStage<Optional<R>>> ask, List<R> found) {
         if (wanted.isEmpty()) {
             return CompletableFuture.completedStage(found);
         }
-        int together = Math.min(TOGETHER_MAX, wanted.size());
+        int together = Math.min(size, wanted.size());
         List<CompletableFuture<Optional<R>>> asked = new ArrayList<>();
         for (T piece : wanted.subList(0, together)) {
             asked.add(ask.apply(piece).toCompletableFuture());

@@ -1,4 +1,4 @@
-package io.distlock.txn.log.zookeeper;
+package io.distlock.txn.log;
 
 import io.distlock.txn.spi.DecisionLogListener;
 import java.util.List;
@@ -8,13 +8,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes hints on; a listener that fails does not keep another from hearing. Thread-safe. */
-final class LogListeners implements DecisionLogListener {
+public final class LogListeners implements DecisionLogListener {
 
     private static final Logger logger = LoggerFactory.getLogger(LogListeners.class);
 
     private final List<DecisionLogListener> listeners = new CopyOnWriteArrayList<>();
 
-    void add(DecisionLogListener listener) {
+    public void add(DecisionLogListener listener) {
         listeners.add(listener);
     }
 

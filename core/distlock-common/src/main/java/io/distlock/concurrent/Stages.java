@@ -1,0 +1,40 @@
+package io.distlock.concurrent;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Passes on the results of asynchronous calls. Stateless. */
+public final class Stages {
+
+    private Stages() {}
+
+    /** Makes a call, and turns an exception that it throws into a failed stage. */
+    public static <T extends @Nullable Object> CompletionStage<T> start(Supplier<? extends CompletionStage<T>> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Returns an action for {@code whenComplete} that gives the target the same result. */
+    public static <T extends @Nullable Object> BiConsumer<T, @Nullable Throwable> completing(
+            CompletableFuture<T> target) {
+        return (value, failure) -> {
+            if (failure == null) {
+                target.complete(value);
+            } else {
+                target.completeExceptionally(failure);
+            }
+        };
+    }
+
+    /** Removes the wrapper that a dependent stage adds to a failure. */
+    public static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+}
