@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
 import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.spring.proxy.Findings;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Propagation;
@@ -68,7 +69,7 @@ final class RequiredServices {
                                 ServiceList.areDisabled(environment)
                                         ? CallProblem.DISABLED_WRITE_CHECK
                                         : CallProblem.UNCHECKED_WRITES,
-                                DistributedTransactionConfigurationException.describe(method));
+                                Findings.describe(method));
             }
             return List.of();
         }
