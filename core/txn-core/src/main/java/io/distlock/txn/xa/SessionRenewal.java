@@ -7,6 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -38,6 +39,9 @@ final class SessionRenewal {
         /** A branch of this process during recovery. Usually another instance has completed it. */
         RECOVERY(60),
 
+        /** The search for a command's branch was skipped or has failed, and the command has relied on its absence. */
+        OWED(0),
+
         /** The sessions have reached their lifetime. */
         EXPIRY(0);
 
@@ -48,10 +52,17 @@ final class SessionRenewal {
         }
     }
 
+    private enum Search {
+        FOUND,
+        NOT_FOUND,
+        NOT_MADE
+    }
+
     /** The sessions that end together. */
     static final class Generation {
 
         private final long startNanos;
+        private final AtomicBoolean owesSearch = new AtomicBoolean();
         private volatile boolean hasMoved;
 
         private Generation(long startNanos) {
@@ -90,6 +101,18 @@ final class SessionRenewal {
         }
     }
 
+    boolean isSearchOwed() {
+        return current.get().owesSearch.get();
+    }
+
+    /** Makes the search that a command has left undone, if there is one. Blocks. */
+    void endIfOwed(Callable<Boolean> search) throws InterruptedException {
+        Generation generation = current.get();
+        if (generation.owesSearch.getAndSet(false)) {
+            var unused = endIf(generation, Reason.OWED, search);
+        }
+    }
+
     /** Whether sessions are borrowed from the application, which could take a returned one. */
     boolean isShared() {
         return source instanceof RenewableSource renewable && renewable.isShared();
@@ -118,20 +141,23 @@ final class SessionRenewal {
     }
 
     /**
-     * Ends a generation if a search on a new connection succeeds. Blocks.
+     * Ends a generation if a search on a new connection succeeds. A command's search that is skipped or fails stays owed. Blocks.
      *
      * @param search opens a session, and returns whether it lists the branch
      * @return whether the generation has ended, so that the caller must list again
      */
     boolean endIf(Generation generation, Reason reason, Callable<Boolean> search) throws InterruptedException {
         boolean mayWait = reason == Reason.KNOWN_BRANCH;
+        Search result = Search.NOT_MADE;
         if (source instanceof RenewableSource renewable
                 && searching.tryLock(mayWait ? SEARCH_WAIT_MAX.toNanos() : 0, TimeUnit.NANOSECONDS)) {
             try {
                 if (generation.equals(current.get())
                         && isDue(reason)
-                        && (mayWait ? !renewable.isExhausted() : renewable.hasCapacity())
-                        && finds(renewable, reason, search)) {
+                        && (mayWait ? !renewable.isExhausted() : renewable.hasCapacity())) {
+                    result = search(renewable, reason, search);
+                }
+                if (result == Search.FOUND) {
                     if (reason != Reason.EXPIRY) {
                         log.info(
                                 "Replacing the sessions of '{}', because only a new connection finds a prepared branch",
@@ -144,6 +170,10 @@ final class SessionRenewal {
                 searching.unlock();
             }
         }
+        // Recovery repeats its own searches.
+        if (result == Search.NOT_MADE && reason != Reason.RECOVERY && reason != Reason.EXPIRY) {
+            generation.owesSearch.set(true);
+        }
         return !generation.equals(current.get());
     }
 
@@ -152,19 +182,19 @@ final class SessionRenewal {
         return next == null || nanoTime.getAsLong() - next >= 0;
     }
 
-    private boolean finds(RenewableSource renewable, Reason reason, Callable<Boolean> search)
+    private Search search(RenewableSource renewable, Reason reason, Callable<Boolean> search)
             throws InterruptedException {
         long pauseNanos = reason.pauseNanos;
         try {
             renewable.evictConnections();
-            return search.call();
+            return search.call() ? Search.FOUND : Search.NOT_FOUND;
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
             log.debug("Cannot list the branches of '{}' on a new connection, so its sessions are kept", name, e);
-            // The initiator retries for only 20 s, and recovery does not search for that branch afterwards.
+            // The initiator retries for only 20 s.
             pauseNanos = reason == Reason.KNOWN_BRANCH ? pauseNanos : PAUSE_AFTER_FAILURE.toNanos();
-            return false;
+            return Search.NOT_MADE;
         } finally {
             nextSearchNanos.put(reason, nanoTime.getAsLong() + pauseNanos);
             renewable.evictConnections(); // the search leaves no additional connection behind

@@ -8,9 +8,11 @@ import io.distlock.txn.conflict.TableCatalog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
@@ -308,11 +310,32 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         }
     }
 
-    /** Marks the sessions for renewal once they have reached their lifetime. Blocks. */
-    void expire() throws InterruptedException {
+    /**
+     * Marks the sessions for renewal once they have reached their lifetime, or if an owed search shows that the address has moved. Blocks.
+     *
+     * @return whether they may have missed a branch, so that the caller must list again
+     */
+    boolean renew() throws InterruptedException {
+        boolean wasOwed = renewal.isSearchOwed();
+        SessionRenewal.Generation generation = renewal.generation();
         if (open() > 0) {
             renewal.endIfExpired(() -> holdsInNewSession(any -> true));
         }
+        if (options.sessionsMax() > 1) {
+            renewal.endIfOwed(this::missesBranch);
+        }
+        return wasOwed && !generation.equals(renewal.generation());
+    }
+
+    /** Whether the sessions lack a branch that new ones list both before and after them. Other branches begin and end meanwhile. */
+    private boolean missesBranch() throws Exception {
+        Set<BranchId> missed = new HashSet<>();
+        if (!holdsInNewSession(fresh -> !fresh.isFromReplica() && missed.addAll(fresh.branchesOf(name)))) {
+            return false;
+        }
+        missed.removeAll(list().branchesOf(name));
+        return !missed.isEmpty()
+                && holdsInNewSession(fresh -> fresh.branchesOf(name).stream().anyMatch(missed::contains));
     }
 
     /** Closes sessions that have been unused for a while, or are due for renewal. */

@@ -118,6 +118,23 @@ class SessionRenewalIT {
     }
 
     @Test
+    void skippedSearchesAreMadeOnceAndKeepTheSessionsOfTheSameServer() throws Exception {
+        try (Pool pool = new Pool();
+                XaParticipant participant = pool.participant()) {
+            for (int i = 0; i < 10; i++) {
+                miss(participant);
+            }
+            BranchId branch = prepareOn(former, participant);
+
+            assertThat(participant.inDoubt(10)).hasSize(1);
+            assertThat(participant.inDoubt(10)).hasSize(1);
+            participant.rollback(branch);
+
+            assertThat(pool.requests).isEqualTo(3);
+        }
+    }
+
+    @Test
     void sessionIsKeptIfTheServerAcceptsNoFurtherLogin() throws Exception {
         try (Pool pool = new Pool();
                 XaParticipant participant = pool.participant()) {
@@ -156,18 +173,9 @@ class SessionRenewalIT {
     }
 
     @Test
-    void branchThatARollbackCouldNotSearchForIsFoundAfterTheLifetime() throws Exception {
-        RenewableSource source = new RenewableSource() {
-            @Override
-            public Session open() throws Exception {
-                return XaSource.of(DatabaseUrl.xaDataSource(url)).open();
-            }
-
-            @Override
-            public Duration lifetime() {
-                return Duration.ofSeconds(10); // below the idle timeout
-            }
-        };
+    void branchThatARollbackCouldNotSearchForIsFoundByTheNextPassOfRecovery() throws Exception {
+        RenewableSource source =
+                () -> XaSource.of(DatabaseUrl.xaDataSource(url)).open();
         try (XaParticipant voter = new XaParticipant("stock", source, XaOptions.defaults(), nanos::get)) {
             voter.rollback(new BranchId(PreparedCall.CALL.transaction(), "9.1", "stock")); // uses up the search
             BranchId branch = prepareOnNextServer(voter);
@@ -175,7 +183,6 @@ class SessionRenewalIT {
             voter.rollback(branch);
             assertThat(next.preparedTransactions()).isOne();
 
-            nanos.addAndGet(source.lifetime().toNanos());
             assertThat(voter.inDoubt(10)).hasSize(1);
             voter.rollback(branch);
 
@@ -189,11 +196,15 @@ class SessionRenewalIT {
     }
 
     private BranchId prepareOnNextServer(XaParticipant voter) throws Exception {
-        try (Connection connection = next.dataSource().getConnection();
+        address.redirect(next.host(), next.port());
+        return prepareOn(next, voter);
+    }
+
+    private BranchId prepareOn(DatabaseServer server, XaParticipant voter) throws Exception {
+        try (Connection connection = server.dataSource().getConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE IF NOT EXISTS entry (id int)");
         }
-        address.redirect(next.host(), next.port());
         return PreparedCall.prepare(voter, url, "INSERT INTO entry VALUES (1)");
     }
 
