@@ -19,14 +19,25 @@ public enum TccProblem implements Problem {
             "If cancel relies on them, write with propagation REQUIRES_NEW, or use the fence LOCAL_TX."),
 
     /**
-     * A try calls a listed service, whose writes join the distributed transaction. A rollback undoes them and then calls cancel, and confirm
-     * can run before they are visible.
+     * A try with the fence {@code LOCAL_TX} calls a listed service, whose writes join the distributed transaction. A rollback would undo them and
+     * then call cancel, and confirm could run before they are visible.
      */
     REMOTE_WRITES(
-            WARN,
+            REJECTED,
             "@Try method %s calls service '%s', whose writes join the distributed transaction. A rollback undoes them and then calls"
                     + " cancel, and confirm can run before they are visible.",
             "If confirm or cancel relies on them, use the fence INTENT and make the call with @DistributedTransaction(propagation ="
+                    + " NOT_SUPPORTED). Otherwise, make the call outside the try."),
+
+    /**
+     * A try with the fence {@code INTENT}, or in a transaction with {@code independentCalls}, calls a listed service in the distributed
+     * transaction. A rollback undoes the work of that call and then calls cancel, and confirm can run before it is visible.
+     */
+    JOINED_CALL(
+            NEVER_REJECTED,
+            "@Try method %s calls service '%s', whose work joins the distributed transaction. A rollback undoes it and then calls"
+                    + " cancel, and confirm can run before it is visible.",
+            "If confirm or cancel relies on it, use the fence INTENT and make the call with @DistributedTransaction(propagation ="
                     + " NOT_SUPPORTED). Otherwise, make the call outside the try."),
 
     /**
@@ -34,10 +45,11 @@ public enum TccProblem implements Problem {
      * called service is a participant too, each confirm and cancel runs twice.
      */
     STUB_PARTICIPANT(
-            WARN,
-            "Bean '%s' is a generated proxy that inherits @TccParticipant from %s. If it calls a service that is a participant too, each"
+            REJECTED,
+            "Bean '%s' is a generated client that inherits @TccParticipant from %s. If it calls a service that is a participant too, each"
                     + " confirm and cancel runs twice.",
-            "In that case, let open transactions finish, and move the TCC annotations from the interface to that service's class."),
+            "Let open transactions finish, and move the TCC annotations from the interface to that service's class."),
+
     /**
      * Under JTA, a try with the fence {@code LOCAL_TX} calls a listed service. The call commits with the try, and remains if the distributed
      * transaction rolls back.
@@ -53,7 +65,7 @@ public enum TccProblem implements Problem {
      * a retry adds them again.
      */
     BRANCHES_OF_FAILED_TRY(
-            WARN,
+            REJECTED,
             "@Try method %s has failed after it called another try or a listed service. Those branches remain in the transaction, and a"
                     + " retry adds them again.",
             "Make those calls outside the try."),
@@ -63,7 +75,7 @@ public enum TccProblem implements Problem {
      * cancel can take effect twice, and a try can remain without a cancel.
      */
     SEPARATE_TRANSACTION(
-            WARN,
+            REJECTED,
             "%s.%s has the propagation %s, so its work commits separately from its branch record. After a failure, a confirm or cancel"
                     + " can take effect twice, and a try can remain without a cancel.",
             "Remove the propagation: the method already runs in a transaction of its own."),
@@ -80,7 +92,7 @@ public enum TccProblem implements Problem {
 
     /** A retried try belongs to a bean whose proxy is frozen, opaque or wrapped. Each attempt can be a new branch with another idempotency key. */
     RETRY_AS_NEW_BRANCH(
-            WARN,
+            REJECTED,
             "Each retry of a @Try method of %s can be a new branch with another idempotency key, because the bean's proxy is frozen,"
                     + " opaque or wrapped in another one.",
             "Retry inside the method instead"),
@@ -92,7 +104,7 @@ public enum TccProblem implements Problem {
      * <p>On a try, use Spring's {@code @Retryable} or retry in the caller. Remove it from confirm and cancel, which are retried anyway.
      */
     RETRY_IN_ONE_TRANSACTION(
-            WARN,
+            REJECTED,
             "The retries of %s.%s run in one local transaction, so the writes of a failed attempt are not rolled back before the next.",
             "%s"),
 
@@ -104,13 +116,10 @@ public enum TccProblem implements Problem {
             "If its method, class or application has another name now, add the old one until they have ended"),
 
     /**
-     * A try is routed to another schema than its confirm and cancel, and there is no {@code DatabaseRouting} bean. Phase two can use the wrong
-     * schema.
+     * A try works in another schema, or for another tenant of Hibernate, than its confirm and cancel, and there is no {@code DatabaseRouting}
+     * bean. They would change another tenant's data.
      */
-    OTHER_SCHEMA(
-            WARN,
-            "A participant works in %s, but its confirm and cancel run in %s.",
-            "Unless they select the schema themselves, create table %s in each schema. %s"),
+    OTHER_SCHEMA(REJECTED, "A participant works in %s, but its confirm and cancel run in %s.", "%s"),
 
     /**
      * A try is routed to another database than its confirm and cancel. They would not find its branch.
@@ -124,21 +133,11 @@ public enum TccProblem implements Problem {
             ""),
 
     /**
-     * Two {@code DatabaseRouting} keys select different schemas, but share one branch table. Another instance can confirm or cancel in the
-     * wrong schema.
-     */
-    SHARED_BRANCH_TABLE(
-            WARN,
-            "The DatabaseRouting keys '%s' and '%s' share one branch table in %s, so another instance can confirm or cancel in the wrong"
-                    + " schema.",
-            "Create table %s in each schema"),
-
-    /**
      * A try works in a database that {@code DatabaseRouting.all()} does not list. A rollback can skip its cancel, and a commit can stay
      * pending.
      */
     UNLISTED_DATABASE(
-            WARN,
+            REJECTED,
             "A try of %s works in database '%s', but DatabaseRouting.all() %s. Phase two and recovery search only the listed databases, so"
                     + " a rollback can skip the cancel and a commit can stay pending.",
             "Add the key to all() on every instance before its first try. If it is an alias, return the listed key from current()"),
@@ -150,13 +149,13 @@ public enum TccProblem implements Problem {
             "Declare its exact type, pass it as a separate parameter, or make the field transient if it is not needed."),
 
     /**
-     * A try changes one of its arguments, as MyBatis and JPA do when they set a generated ID. Arguments are recorded before the try, so
-     * confirm and cancel get the former value, and may update no row.
+     * A try overwrites a value of an argument, changes one of its collections, or generates a value that cannot be recorded. Confirm and cancel
+     * get the former value, and may update no row.
      */
     TRY_CHANGES_ARGUMENT(
-            WARN,
-            "The try of '%s' changes its argument '%s', but confirm and cancel get it as it was before.",
-            "If they need a value such as a generated ID, return it from the try, and add an Optional of it to the parameters of both."),
+            NEVER_REJECTED,
+            "The try of '%s' changes its argument %s, but confirm and cancel get it as it was before.",
+            "If they need the new value, return it from the try, and add an Optional of it to the parameters of both."),
 
     /** The class of an argument has lost or renamed a field since the try. Confirm or cancel runs without its value. */
     FIELD_REMOVED(

@@ -53,7 +53,9 @@ final class BranchRows {
     private static final String UPDATE =
             "UPDATE distlock_txn_branch SET state = ?, updated_at = %1$s WHERE " + KEY_AND_STATE + "?";
     private static final String INSERT_AND_MARK =
-            INSERT + " RETURNING " + ReportedMark.EXPRESSION + ", current_schema()";
+            INSERT + " RETURNING " + ReportedMark.EXPRESSION + ", current_schema(), "
+                    + "EXISTS (SELECT 1 FROM pg_catalog.pg_namespace WHERE substr(nspname, 1, 3) <> 'pg_'"
+                    + " AND nspname <> 'information_schema' LIMIT 1 OFFSET 1)";
     private static final String UPDATE_AND_MARK = UPDATE + " RETURNING " + ReportedMark.EXPRESSION;
     private static final String UPDATE_ARGUMENTS = "UPDATE distlock_txn_branch SET arguments = ? WHERE " + KEY;
     private static final String UPDATE_EXPECTED_ARGUMENTS =
@@ -74,6 +76,9 @@ final class BranchRows {
 
     private static final String SELECT_MENTIONING =
             "SELECT branch, participant, state, arguments FROM distlock_txn_branch WHERE transaction_id = ? AND arguments LIKE ?";
+
+    /** @param hasOthers whether the database has several schemas besides those of the system */
+    record Schemas(@Nullable String current, boolean hasOthers) {}
 
     private final int timeoutSeconds;
 
@@ -101,13 +106,14 @@ final class BranchRows {
         }
     }
 
-    /** As {@link #insert(Connection, BranchId, BranchRow, Duration)}, and sets the mark. Returns the current schema. */
-    @Nullable
-    String insert(ReportedMark mark, BranchId branch, BranchRow row, Duration left) throws RowRaceException {
+    /** As {@link #insert(Connection, BranchId, BranchRow, Duration)}, and sets the mark. */
+    Schemas insert(ReportedMark mark, BranchId branch, BranchRow row, Duration left) throws RowRaceException {
         try (PreparedStatement insert = prepare(mark.connection(), INSERT_AND_MARK)) {
             setRow(insert, branch, row, left);
             try (ResultSet returned = insert.executeQuery()) {
-                return returned.next() ? returned.getString(2) : null;
+                return returned.next()
+                        ? new Schemas(returned.getString(2), returned.getBoolean(3))
+                        : new Schemas(null, true);
             }
         } catch (SQLException e) {
             throw raceOrFailure(branch, e);
@@ -250,11 +256,12 @@ final class BranchRows {
         }
     }
 
-    void replaceArguments(Connection connection, BranchId branch, String arguments) {
+    /** Returns false if there is no such row. */
+    boolean replaceArguments(Connection connection, BranchId branch, String arguments) {
         try (PreparedStatement update = prepare(connection, UPDATE_ARGUMENTS)) {
             update.setString(1, arguments);
             setKey(update, 2, branch);
-            update.executeUpdate();
+            return update.executeUpdate() > 0;
         } catch (SQLException e) {
             throw failure(branch, e);
         }

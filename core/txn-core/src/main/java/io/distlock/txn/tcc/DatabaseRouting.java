@@ -22,11 +22,11 @@ import java.util.concurrent.Callable;
  * }
  * }</pre>
  *
- * <p>Each database has a table of branches. Recovery looks into all of them again and again, one after the other. Thread-safe.
+ * <p>Each key needs a branch table, which it may share with others. Recovery reads it for every key in each pass. Thread-safe.
  */
 public interface DatabaseRouting {
 
-    /** Returns the key of the database in which this thread works. A try logs a warning if {@link #all} does not list the key. */
+    /** Returns the key of the database in which this thread works. A try is rejected if {@link #all} does not list the key. */
     String current();
 
     /**

@@ -126,16 +126,18 @@ final class FencedTransactions {
     private Check insert(Connection connection, BranchId branch, BranchRow row, Duration left)
             throws RowRaceException, SQLException {
         Optional<ReportedMark> mark = markOn(connection);
+        boolean hasSearchPath;
         if (mark.isPresent()) {
-            String schema;
+            BranchRows.Schemas schemas;
             try {
-                schema = rows.insert(mark.get(), branch, row, left);
+                schemas = rows.insert(mark.get(), branch, row, left);
             } catch (LocalTransactionException e) {
                 throw retryWithoutMark(e);
             }
             if (verified != null) {
-                verified.verify(connection, DatabaseLocation.inSchema(connection, schema));
+                verified.verify(connection, DatabaseLocation.inSchema(connection, schemas.current()));
             }
+            hasSearchPath = schemas.hasOthers();
         } else {
             if (verified != null) {
                 verified.verify(connection, DatabaseLocation.of(connection));
@@ -144,8 +146,17 @@ final class FencedTransactions {
             if (InnoDbSnapshot.needsMark(connection)) {
                 InnoDbSnapshot.mark(connection);
             }
+            hasSearchPath = Isolation.platform(connection).equals("postgresql");
         }
-        return inState(row.state(), connection, branch, mark);
+        Check inState = inState(row.state(), connection, branch, mark);
+        VerifiedTransactions home = verified;
+        // Without a search path, a method that selects another schema loses its row, which the first check notices.
+        return home == null || !hasSearchPath
+                ? inState
+                : () -> {
+                    inState.run();
+                    home.verifySearchPath(connection);
+                };
     }
 
     private Optional<ReportedMark> markOn(Connection connection) throws SQLException {

@@ -10,8 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Reports a try in a database that {@link DatabaseRouting#all} does not list. By default it only warns, because
- * the key can be an alias of a listed database. Thread-safe.
+ * Rejects a try in a database that {@link DatabaseRouting#all} does not list. Thread-safe.
  */
 final class ListedDatabases {
 
@@ -50,6 +49,11 @@ final class ListedDatabases {
             check(key);
         }
         return key;
+    }
+
+    /** Whether the keys had this one when they were last read. */
+    boolean isListed(String key) {
+        return listed.contains(key);
     }
 
     private void check(String key) {

@@ -31,6 +31,12 @@ public interface LocalTransactions {
         return inTransaction(work);
     }
 
+    /** Writes what the transaction of this thread has buffered, so that an ORM assigns its generated values. Call it inside the work. */
+    default void flush() {}
+
+    /** Throws if a try on this thread would work for another tenant than its confirm and cancel. Call it outside the work. */
+    default void verifyTenant() {}
+
     /** What to do in a transaction. */
     @FunctionalInterface
     interface LocalWork<T extends @Nullable Object> {

@@ -35,8 +35,10 @@ final class LocalTxFence implements BranchFence {
                 attempt.guard().check(connection);
                 Returned result = work.call();
                 check.run();
-                if (!result.arguments().equals(arguments)) {
-                    rows.replaceArguments(connection, branch, result.arguments());
+                if (!result.arguments().equals(arguments)
+                        && !rows.replaceArguments(connection, branch, result.arguments())) {
+                    throw new IllegalStateException(
+                            "The try of branch %s has selected a schema with another branch table".formatted(branch));
                 }
                 // late work costs less if it is not committed, to be cancelled
                 if (attempt.left().get().isZero()) {

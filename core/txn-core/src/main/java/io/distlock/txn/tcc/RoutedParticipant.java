@@ -9,7 +9,7 @@ import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.ManualSettlement;
 import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.spi.Vote;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -21,7 +21,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A participant whose branches stand in several databases. The process that ran a try remembers where; others look for the branch.
+ * A participant whose branches stand in several databases. The process that ran a try remembers where; others look for its row, which
+ * has the key.
  * Thread-safe.
  */
 final class RoutedParticipant implements TransactionParticipant, ManualSettlement {
@@ -66,7 +67,7 @@ final class RoutedParticipant implements TransactionParticipant, ManualSettlemen
         Optional<String> known = database(branch);
         for (String database : known.isPresent() ? List.of(known.get()) : routing.all()) {
             routing.within(database, () -> {
-                participant.rollback(branch);
+                participant.rollbackIn(database, branch);
                 return branch;
             });
         }
@@ -88,11 +89,12 @@ final class RoutedParticipant implements TransactionParticipant, ManualSettlemen
 
     @Override
     public List<InDoubtBranch> inDoubt(int limit) throws Exception {
-        List<InDoubtBranch> all = new ArrayList<>();
+        Map<BranchId, InDoubtBranch> all = new LinkedHashMap<>(); // keys can share a table
         for (String database : databases.refresh()) {
-            all.addAll(routing.within(database, () -> participant.inDoubt(limit)));
+            routing.within(database, () -> participant.inDoubt(limit))
+                    .forEach(open -> all.putIfAbsent(open.branch(), open));
         }
-        return all.stream()
+        return all.values().stream()
                 .sorted(Comparator.comparing(InDoubtBranch::age).reversed())
                 .limit(limit)
                 .toList();
@@ -157,9 +159,17 @@ final class RoutedParticipant implements TransactionParticipant, ManualSettlemen
         if (remembered.isPresent()) {
             return remembered;
         }
-        for (String database : routing.all()) {
-            if (routing.within(database, () -> participant.hasTry(branch))) {
-                return Optional.of(database);
+        Collection<String> listed = routing.all();
+        for (String database : listed) {
+            Optional<String> found = routing.within(database, () -> participant.findTry(branch, database));
+            if (found.isPresent() && !listed.contains(found.get())) {
+                // A router would fall back to its default database.
+                throw new IllegalStateException(
+                        "The try of branch %s ran in database '%s', which DatabaseRouting.all() does not list"
+                                .formatted(branch, found.get()));
+            }
+            if (found.isPresent()) {
+                return found;
             }
         }
         return Optional.empty();

@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
@@ -14,20 +15,27 @@ import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.spi.Vote;
 import io.distlock.txn.tcc.codec.ArgumentCodec;
 import io.distlock.txn.tcc.codec.ArgumentRecord;
-import io.distlock.txn.tcc.codec.ArgumentSnapshot;
 import io.distlock.txn.tcc.codec.ArgumentWarnings;
+import io.distlock.txn.tcc.codec.GeneratedArguments;
 import io.distlock.txn.tcc.codec.ResultCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 
 /** A try of one class as a participant. A try that has succeeded is the vote, so prepare only looks what became of it. Thread-safe. */
 final class TccBranchParticipant implements TransactionParticipant, ManualSettlement {
+
+    /** The field of the recorded arguments that holds the key of the {@link DatabaseRouting}. */
+    private static final String DATABASE = "database";
+
+    private static final int PATH_LENGTH_MAX = 500;
 
     private final TccMethods methods;
     private final Supplier<?> target;
@@ -73,18 +81,40 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
 
     /** Runs the try in an enlisted branch. The caller reports the result to the transaction. */
     BranchFence.Returned attempt(
-            Transaction transaction, BranchId branch, boolean isRetry, @Nullable Object[] arguments, TryCall call)
+            Transaction transaction,
+            BranchId branch,
+            boolean isRetry,
+            GeneratedArguments generated,
+            @Nullable Object[] arguments,
+            TryCall call)
             throws Exception {
-        tried.begins(branch);
+        steps.transactions().verifyTenant();
+        Optional<String> database = tried.begins(branch);
+        UnaryOperator<String> extend = plain -> {
+            String marked = methods.isCompensating() ? CompensationOrder.mark(plain) : plain;
+            return database.map(key -> ArgumentRecord.extend(marked, DATABASE, key))
+                    .orElse(marked);
+        };
         List<@Nullable Object> recorded = methods.attempt().recordedOf(arguments);
-        String plain = codec.encode(recorded);
-        String encoded = methods.isCompensating() ? CompensationOrder.mark(plain) : plain;
+        String encoded = extend.apply(generated.record(codec, recorded));
+        Callable<BranchFence.Returned> work = () -> {
+            try {
+                Object result = call.proceed(methods.attempt().arguments(branch, recorded));
+                return returned(result, complete(generated).map(extend).orElse(encoded));
+            } catch (Throwable failure) {
+                if (fence instanceof IntentFence) {
+                    recordForCancel(
+                            branch, () -> generated.complete(codec).text().map(extend), failure);
+                }
+                throw failure;
+            }
+        };
         BranchFence.Guard guard = methods.isCompensating()
                 ? order.admit(branch, transaction.options().timeout().minus(transaction.remaining()))
                 : BranchFence.Guard.NONE;
         Callable<BranchFence.Returned> attempt = () -> fence.attempt(
                 new BranchFence.Attempt(branch, encoded, transaction::remaining, guard, isRetry),
-                () -> returned(proceed(call, branch, recorded), encoded),
+                work,
                 canceller(branch));
         BranchFence.Returned returned = claims == null ? attempt.call() : claims.runTry(branch, attempt);
         tried.isPrepared(branch, returned.arguments());
@@ -110,6 +140,23 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
 
     @Override
     public void rollback(BranchId branch) throws Exception {
+        rollback(branch, canceller(branch));
+    }
+
+    /** Rolls back a branch whose try was not found. If it has arrived since for another key, this fails, and the retry finds it. */
+    void rollbackIn(String database, BranchId branch) throws Exception {
+        BranchFence.Ending cancel = canceller(branch);
+        rollback(branch, text -> {
+            String recorded = ArgumentRecord.field(text, DATABASE).orElse(database);
+            if (!Objects.equals(recorded, database)) {
+                throw new CompensationDeferredException(
+                        "The try of branch %s has just run in database '%s'".formatted(branch, recorded));
+            }
+            cancel.run(text);
+        });
+    }
+
+    private void rollback(BranchId branch, BranchFence.Ending cancel) throws Exception {
         requireMine(branch);
         Optional<TriedHere.Tried> here = tried.find(branch);
         boolean isKnown = here.filter(TriedHere.Tried::isPrepared).isPresent();
@@ -118,7 +165,7 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
                 order.takeTurn(branch, isKnown);
                 var unused = tried.takeArguments(branch); // the row is no longer TRIED, so the fence must read it
             }
-            fence.cancel(branch, isKnown, canceller(branch));
+            fence.cancel(branch, isKnown, cancel);
             return branch;
         };
         if (claims == null) {
@@ -203,26 +250,54 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
         return tried.find(branch).map(TriedHere.Tried::database);
     }
 
-    /** Whether the try is recorded in the database of this thread. A rollback that overtakes it leaves a REFUSED row in every database. */
-    boolean hasTry(BranchId branch) throws Exception {
+    /**
+     * Returns the key of a try that is recorded in the table of this thread, which several keys can share. A rollback that overtakes the try
+     * leaves a REFUSED row in every table.
+     *
+     * @param searched the key of this thread, for a row that has none
+     */
+    Optional<String> findTry(BranchId branch, String searched) throws Exception {
         return steps.find(branch)
                 .filter(row -> row.state() != BranchState.REFUSED)
-                .isPresent();
+                .map(row -> ArgumentRecord.field(row.arguments(), DATABASE).orElse(searched));
     }
 
     private static ArgumentCodec codec(String name, List<JavaType> types, TccOptions options, Problems problems) {
         return new ArgumentCodec(name, types, options.argumentsLengthMax(), new ArgumentWarnings(name, problems));
     }
 
-    private @Nullable Object proceed(TryCall call, BranchId branch, List<@Nullable Object> recorded) throws Exception {
-        ArgumentSnapshot before = ArgumentSnapshot.of(methods.reliesOnArguments() ? recorded : List.of());
-        Object result = call.proceed(methods.attempt().arguments(branch, recorded));
-        before.changed()
-                .ifPresent(index -> problems.report(
-                        TccProblem.TRY_CHANGES_ARGUMENT,
-                        name(),
-                        methods.attempt().recordedNames().get(index)));
-        return result;
+    /** Returns a record with the values that the try has generated; empty if there are none. */
+    private Optional<String> complete(GeneratedArguments generated) {
+        boolean isUndoable = fence instanceof LocalTxFence;
+        if (isUndoable && (generated.arePossible() || results.isPresent())) {
+            steps.transactions().flush();
+        }
+        GeneratedArguments.Completed completed = generated.complete(codec);
+        if (methods.reliesOnArguments()) {
+            // With INTENT, a rejection would call cancel without the lost value.
+            completed.lost().forEach(isUndoable ? new ArgumentWarnings(name(), problems)::changed : this::warnOfChange);
+            completed
+                    .outdated()
+                    .ifPresent(index ->
+                            warnOfChange("'" + methods.attempt().recordedNames().get(index) + "'"));
+        }
+        return completed.text();
+    }
+
+    private void warnOfChange(String argument) {
+        problems.report(TccProblem.TRY_CHANGES_ARGUMENT, name(), Printable.of(argument, PATH_LENGTH_MAX));
+    }
+
+    /** A failed try with INTENT is cancelled, and may have generated a value first. */
+    private void recordForCancel(BranchId branch, Supplier<Optional<String>> record, Throwable failure) {
+        try {
+            Optional<String> text = record.get();
+            if (text.isPresent()) {
+                var unused = steps.once(connection -> steps.rows().replaceArguments(connection, branch, text.get()));
+            }
+        } catch (Exception e) {
+            failure.addSuppressed(e);
+        }
     }
 
     private BranchFence.Returned returned(@Nullable Object result, String arguments) {

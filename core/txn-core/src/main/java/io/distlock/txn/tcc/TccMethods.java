@@ -55,7 +55,7 @@ record TccMethods(String participant, BoundMethod attempt, @Nullable BoundMethod
         return ending.optionalAfter(attempt.recorded()).isPresent();
     }
 
-    /** Whether the confirm or the cancel gets nothing but the arguments as they were before the try. */
+    /** Whether the confirm or the cancel gets nothing but the arguments. */
     boolean reliesOnArguments() {
         return !endings().allMatch(this::takesResult);
     }

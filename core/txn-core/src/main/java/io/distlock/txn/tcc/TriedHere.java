@@ -39,11 +39,13 @@ final class TriedHere {
         this.databases = databases;
     }
 
-    void begins(BranchId branch) {
+    /** Returns the key of the try's database; empty if there is only one, or if the key is not listed. */
+    Optional<String> begins(BranchId branch) {
         Tried tried = new Tried(databases == null ? "" : databases.current(), false, null);
         synchronized (branches) {
             branches.put(branch, tried);
         }
+        return Optional.ofNullable(tried.database()).filter(key -> databases != null && databases.isListed(key));
     }
 
     void isPrepared(BranchId branch, String arguments) {

@@ -13,6 +13,9 @@ import java.lang.annotation.Target;
  * <p>Neither private nor static. It may return anything that is complete when it returns, so no future or stream. One parameter, the
  * first or the last, may be a {@link io.distlock.txn.BranchId}: the caller passes anything, the method sees its branch, for example as
  * a key that makes a call elsewhere repeatable.
+ *
+ * <p>Confirm and cancel get its arguments as they were before it ran, with the values that it has generated in fields and map entries that
+ * were null or 0.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

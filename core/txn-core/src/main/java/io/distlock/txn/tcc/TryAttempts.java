@@ -2,6 +2,7 @@ package io.distlock.txn.tcc;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.tcc.codec.GeneratedArguments;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class TryAttempts implements AutoCloseable {
 
     private final Transaction transaction;
+    private final GeneratedArguments generated = new GeneratedArguments();
     private @Nullable BranchId branch;
     private BranchFence.@Nullable Returned success;
     private @Nullable Throwable failure;
@@ -40,7 +42,7 @@ public final class TryAttempts implements AutoCloseable {
             if (isRetry) {
                 requireActive(shared);
             }
-            returned = participant.attempt(transaction, shared, isRetry, arguments, call);
+            returned = participant.attempt(transaction, shared, isRetry, generated, arguments, call);
         } catch (Throwable t) {
             failure = t;
             throw t;

@@ -23,4 +23,7 @@ public interface VerifiedTransactions extends LocalTransactions {
      * @throws IllegalStateException if confirm and cancel would not find a row that is written there
      */
     void verify(Connection connection, DatabaseLocation current) throws SQLException;
+
+    /** Throws if a try on PostgreSQL has ended with another search path than its confirm and cancel get. Runs one query. */
+    void verifySearchPath(Connection connection) throws SQLException;
 }

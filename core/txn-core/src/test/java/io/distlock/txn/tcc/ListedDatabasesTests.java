@@ -2,6 +2,7 @@ package io.distlock.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.ActionPolicy;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.LoggedProblems;
@@ -19,7 +20,14 @@ class ListedDatabasesTests {
     @RegisterExtension
     final LoggedProblems logged = new LoggedProblems();
 
-    private final ListedDatabases databases = new ListedDatabases("Ledger", routing, Problems.withDefaults());
+    /** Accepts the problem, as an application with aliases does. */
+    private final ListedDatabases databases = new ListedDatabases(
+            "Ledger",
+            routing,
+            new Problems(
+                    () -> ActionPolicy.of(name -> List.of(), false),
+                    (message, remedy) -> new IllegalArgumentException(message),
+                    System::nanoTime));
 
     @Test
     void keysAreNotReadForEveryTry() {

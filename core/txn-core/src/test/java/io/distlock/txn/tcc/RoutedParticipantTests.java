@@ -3,16 +3,14 @@ package io.distlock.txn.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.TransactionParticipant;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -20,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -156,46 +155,97 @@ class RoutedParticipantTests extends LedgerContract {
     }
 
     @Test
-    void tryInAnUnlistedDatabaseRunsWithOneWarning() throws Exception {
+    void tryInAnUnlistedDatabaseIsRejectedBeforeItRuns() throws Exception {
         TccBean bean = ledger(TccOptions.defaults(), () -> List.of("north"));
-        String entry = "unlisted";
 
-        List<String> warnings = routingWarnings(() -> {
-            post(bean, new FakeTransaction(), "north", "listed");
-            post(bean, new FakeTransaction(), "south", entry);
-            post(bean, new FakeTransaction(), "south", "again");
-        });
+        assertThatThrownBy(() -> post(bean, new FakeTransaction(), "south", "unlisted"))
+                .hasMessageContainingAll(TccProblem.UNLISTED_DATABASE.tag(), "'south'");
 
-        assertThat(warnings).singleElement().asString().contains("'south'", "Add the key to all() on every instance");
-        assertThat(DATABASES.get("south").stepsOf(entry)).containsExactly("try");
+        assertThat(DATABASES.get("south").stepsOf("unlisted")).isEmpty();
     }
 
     @Test
-    void databaseThatRecoveryNoLongerSeesIsReported() throws Exception {
+    void databaseThatRecoveryNoLongerSeesIsRejected() throws Exception {
         List<String> keys = new ArrayList<>(List.of("north", "south"));
         TccBean bean = ledger(TccOptions.defaults(), () -> keys);
         post(bean, new FakeTransaction(), "south", "before");
         keys.remove("south");
         var unused = bean.participants().get(0).inDoubt(1);
 
-        List<String> warnings = routingWarnings(() -> post(bean, new FakeTransaction(), "south", "after"));
-
-        assertThat(warnings).singleElement().asString().contains("'south'");
+        assertThatThrownBy(() -> post(bean, new FakeTransaction(), "south", "after"))
+                .hasMessageContaining(TccProblem.UNLISTED_DATABASE.tag());
     }
 
-    private static List<String> routingWarnings(Runnable work) {
-        PrintStream original = System.err;
-        ByteArrayOutputStream captured = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(captured, true, StandardCharsets.UTF_8));
-        try {
-            work.run();
-        } finally {
-            System.setErr(original);
+    @Test
+    void anotherInstanceSelectsTheTenantOfTheTryInASharedTable() throws Exception {
+        SharedTable table = new SharedTable();
+        BranchId branch = post(table.instance(DATABASES::keySet), new FakeTransaction(), "south", "shared");
+        TransactionParticipant other =
+                table.instance(DATABASES::keySet).participants().get(0);
+
+        assertThat(other.inDoubt(10)).hasSize(1);
+        other.rollback(branch);
+
+        assertThat(table.steps).containsExactly("try south", "cancel south");
+    }
+
+    @Test
+    void instanceThatLacksTheTenantOfASharedTableLeavesItsBranch() throws Exception {
+        SharedTable table = new SharedTable();
+        BranchId branch = post(table.instance(DATABASES::keySet), new FakeTransaction(), "south", "shared");
+        TransactionParticipant other =
+                table.instance(() -> List.of("north")).participants().get(0);
+
+        assertThatThrownBy(() -> other.rollback(branch)).hasMessageContaining("'south'");
+
+        assertThat(table.steps).containsExactly("try south");
+    }
+
+    @Test
+    void tryThatArrivesDuringItsRollbackIsCancelledForItsOwnTenant() throws Exception {
+        SharedTable table = new SharedTable();
+        BranchId branch = new FakeTransaction().enlist(LedgerInDatabase.PARTICIPANT);
+        AtomicInteger listings = new AtomicInteger();
+        TransactionParticipant other = table.instance(() -> {
+                    if (listings.incrementAndGet() == 2) { // after the search for the try
+                        post(table.instance(DATABASES::keySet), FakeTransaction.of(branch), "south", "late");
+                    }
+                    return DATABASES.keySet();
+                })
+                .participants()
+                .get(0);
+
+        assertThatThrownBy(() -> other.rollback(branch)).isInstanceOf(CompensationDeferredException.class);
+        other.rollback(branch);
+
+        assertThat(table.steps).containsExactly("try south", "cancel south");
+    }
+
+    @Test
+    void rowWithoutAKeyEndsInTheDatabaseThatHasIt() throws Exception {
+        BranchId branch = new FakeTransaction().enlist(LedgerInDatabase.PARTICIPANT);
+        DATABASES.get("south").put(branch, BranchState.TRIED, "{\"version\":1,\"arguments\":[\"former\"]}");
+
+        ledger(true).participants().get(0).rollback(branch);
+
+        assertThat(DATABASES.get("south").stepsOf("former")).containsExactly("cancel");
+    }
+
+    /** As with a tenant column or row-level security. */
+    private static final class SharedTable {
+
+        final List<String> steps = new ArrayList<>();
+        private final JdbcLocalTransactions transactions;
+
+        SharedTable() throws Exception {
+            this.transactions = new JdbcLocalTransactions(BranchDatabase.h2().dataSource());
         }
-        return captured.toString(StandardCharsets.UTF_8)
-                .lines()
-                .filter(line -> line.contains("WARN") && line.contains("DatabaseRouting"))
-                .toList();
+
+        TccBean instance(Supplier<Collection<String>> keys) {
+            LedgerInDatabase target = new LedgerInDatabase(transactions, step -> steps.add(step + " " + TENANT.get()));
+            return TccBean.of(
+                    LedgerInDatabase.class, () -> target, transactions, TccOptions.defaults(), new ByTenant(keys));
+        }
     }
 
     private static BranchId post(TccBean bean, FakeTransaction transaction, String tenant, String entry) {

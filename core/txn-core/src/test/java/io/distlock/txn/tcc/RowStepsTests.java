@@ -102,5 +102,8 @@ class RowStepsTests {
         public void verify(Connection connection, DatabaseLocation current) {
             throw new IllegalStateException("wrong database");
         }
+
+        @Override
+        public void verifySearchPath(Connection connection) {}
     }
 }

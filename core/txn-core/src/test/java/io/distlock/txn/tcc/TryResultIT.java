@@ -71,11 +71,11 @@ class TryResultIT {
     }
 
     @Test
-    void tryThatChangesItsArgumentIsReportedAndStillCommits() {
+    void confirmGetsTheIdThatTheTrySetsOnItsArgument() {
         assertThat(reserve(new WithoutResult()).commit()).isInstanceOf(Outcome.Committed.class);
 
-        assertThat(journal).containsExactly("confirm null");
-        assertThat(reports()).isOne();
+        assertThat(journal).containsExactly("confirm 7");
+        assertThat(reports()).isZero();
     }
 
     @Test
@@ -83,8 +83,8 @@ class TryResultIT {
         assertThat(reserve(new ConfirmWithResult()).commit()).isInstanceOf(Outcome.Committed.class);
         reserve(new ConfirmWithResult()).rollback();
 
-        assertThat(journal).containsExactly("confirm 7", "cancel null");
-        assertThat(reports()).isEqualTo(2);
+        assertThat(journal).containsExactly("confirm 7", "cancel 7");
+        assertThat(reports()).isZero();
     }
 
     @Test

@@ -2,8 +2,6 @@ package io.distlock.microservices.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
@@ -24,10 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
@@ -35,15 +31,12 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.core.Ordered;
 import org.springframework.retry.annotation.Retryable;
 import org.springframework.retry.interceptor.RetryInterceptorBuilder;
 
 /** The annotations of Spring Retry and Resilience4j on compensating steps. */
-@ExtendWith(OutputCaptureExtension.class)
 class RetryLibrariesIT {
 
     private static DatabaseServer server;
@@ -76,16 +69,7 @@ class RetryLibrariesIT {
     @ParameterizedTest
     @ValueSource(ints = {Ordered.LOWEST_PRECEDENCE - 1, 0})
     void attemptsShareOneKeyAtAnyAdviceOrder(int order) {
-        DefaultPointcutAdvisor retries = new DefaultPointcutAdvisor(
-                AnnotationMatchingPointcut.forMethodAnnotation(Retryable.class),
-                RetryInterceptorBuilder.stateless().maxAttempts(2).build());
-        retries.setOrder(order);
-
-        runner.withBean(
-                        "retries",
-                        Advisor.class,
-                        () -> retries,
-                        bean -> bean.setRole(BeanDefinition.ROLE_INFRASTRUCTURE))
+        withRetries(order)
                 .run(context -> {
                     List<BranchId> keys = context.getBean(TransactionCoordinator.class)
                             .execute(TransactionOptions.of("order"), () -> context.getBean(Card.class)
@@ -96,18 +80,27 @@ class RetryLibrariesIT {
     }
 
     @Test
-    void retriesWithinOneLocalTransactionAreReported(CapturedOutput output) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
-        logger.setLevel(Level.WARN);
-        try {
-            runner.withBean(Account.class).run(context -> assertThat(context).hasNotFailed());
-        } finally {
-            logger.setLevel(null);
-        }
+    void retriesWithinOneLocalTransactionAreRejected() {
+        runner.withBean(Account.class).run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("Account.debit")
+                .hasStackTraceContaining(TccProblem.RETRY_IN_ONE_TRANSACTION.tag()));
+        runner.withBean(Points.class)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("Points.deduct"));
+    }
 
-        assertThat(output)
-                .contains("Account.debit", "Account.deduct", TccProblem.RETRY_IN_ONE_TRANSACTION.tag())
-                .doesNotContain("Card.charge");
+    @Test
+    void retriesThatAreOrderedBeforeTheLocalTransactionPass() {
+        withRetries(0).withBean(Account.class).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    private ApplicationContextRunner withRetries(int order) {
+        DefaultPointcutAdvisor retries = new DefaultPointcutAdvisor(
+                AnnotationMatchingPointcut.forMethodAnnotation(Retryable.class),
+                RetryInterceptorBuilder.stateless().maxAttempts(2).build());
+        retries.setOrder(order);
+        return runner.withBean(
+                "retries", Advisor.class, () -> retries, bean -> bean.setRole(BeanDefinition.ROLE_INFRASTRUCTURE));
     }
 
     @TccParticipant(name = "card", fence = Fence.INTENT)
@@ -136,7 +129,14 @@ class RetryLibrariesIT {
         @Try(compensating = true)
         public void debit() {}
 
-        @Retry(name = "account")
+        @Cancel
+        public void credit() {}
+    }
+
+    @TccParticipant("points")
+    static class Points {
+
+        @Retry(name = "points")
         @Try(compensating = true)
         public void deduct() {}
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.Mockito;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -137,7 +138,7 @@ class ProxiedParticipantsIT {
 
     @ParameterizedTest
     @CsvSource({"feign,true", "http,true", "feign,false"})
-    void stubIsReportedIfTransactionsSpanServices(String client, boolean propagates, CapturedOutput output) {
+    void stubIsRejectedIfTransactionsSpanServices(String client, boolean propagates) {
         Stock stub = client.equals("feign")
                 ? Feign.builder().contract(new SpringMvcContract()).target(Stock.class, "http://never-called.invalid")
                 : HttpServiceProxyFactory.builderFor(RestClientAdapter.create(RestClient.create()))
@@ -146,9 +147,19 @@ class ProxiedParticipantsIT {
 
         runner.withBean(Stock.class, () -> stub)
                 .withPropertyValues("distlock.txn.http.enabled=" + propagates)
-                .run(context -> assertThat(context).hasNotFailed());
+                .run(context -> {
+                    if (propagates) {
+                        assertThat(context).getFailure().hasStackTraceContaining(TccProblem.STUB_PARTICIPANT.tag());
+                    } else {
+                        assertThat(context).hasNotFailed();
+                    }
+                });
+    }
 
-        assertThat(output.getAll().contains(TccProblem.STUB_PARTICIPANT.tag())).isEqualTo(propagates);
+    @Test
+    void mockOfTheInterfacePasses() {
+        runner.withBean(Stock.class, () -> Mockito.mock(Stock.class))
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     private static void refresh(ApplicationContext context) {

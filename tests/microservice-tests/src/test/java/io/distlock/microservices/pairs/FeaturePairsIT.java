@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Runs each cell of the manual's table of combinations with a commit and with a rollback, in each mode. */
 class FeaturePairsIT {
@@ -163,7 +164,41 @@ class FeaturePairsIT {
                 .initiateIndependentCalls(
                         () -> joined.step(() -> joined.call(jta, () -> jta.insert(id)), NOTHING, NOTHING));
 
-        assertThat(joined.problems()).containsExactly(TccProblem.REMOTE_WRITES);
+        assertThat(joined.problems()).containsExactly(TccProblem.JOINED_CALL);
+    }
+
+    @Test
+    void tryWhoseCallWritesFailsWithoutACancelEvenIfItsCallerContinues() {
+        Runnable attempt = () -> {
+            joined.insert(id);
+            joined.call(jta, () -> jta.insert(id));
+        };
+        Runnable cancel = () -> joined.call(jta, () -> jta.insert(id));
+
+        assertThatThrownBy(() -> joined.methods()
+                        .initiate(() -> assertThatThrownBy(() -> joined.step(attempt, NOTHING, cancel))
+                                .hasMessageContaining(TccProblem.REMOTE_WRITES.tag())))
+                .hasStackTraceContaining(TccProblem.REMOTE_WRITES.tag());
+
+        awaitCompletion(joined);
+        assertThat(joined.rows(id)).isZero();
+        assertThat(jta.rows(id)).isZero();
+    }
+
+    @Test
+    void tryWhoseCallOnlyReadsPassesAfterAnEarlierWrite() {
+        Runnable read = () -> jta.methods().readOnly(() -> jta.bean(JdbcClient.class)
+                .sql("SELECT COUNT(*) FROM entry")
+                .query(Integer.class)
+                .single());
+
+        joined.methods().initiate(() -> {
+            joined.insert(id);
+            joined.step(() -> joined.call(jta, read), NOTHING, NOTHING);
+        });
+
+        assertThat(joined.rows(id)).isOne();
+        assertThat(joined.problems()).isEmpty();
     }
 
     @Test
@@ -177,7 +212,7 @@ class FeaturePairsIT {
 
     @ParameterizedTest
     @EnumSource
-    void retriedTryThatHasCalledAnotherTryIsReported(Mode mode) {
+    void retriedTryThatHasCalledAnotherTryIsRejected(Mode mode) {
         FeatureService service = service(mode);
         AtomicBoolean fails = new AtomicBoolean(true);
         Runnable attempt = () -> {
@@ -187,8 +222,10 @@ class FeaturePairsIT {
             }
         };
 
-        service.methods().initiate(() -> service.step(attempt, NOTHING, NOTHING));
+        assertThatThrownBy(() -> service.methods().initiate(() -> service.step(attempt, NOTHING, NOTHING)))
+                .hasStackTraceContaining(TccProblem.BRANCHES_OF_FAILED_TRY.tag());
 
+        awaitCompletion(service);
         assertThat(service.problems()).containsExactly(TccProblem.BRANCHES_OF_FAILED_TRY);
     }
 

@@ -93,7 +93,7 @@ final class PairRun {
         switch (cell.outer()) {
             case INITIATOR -> initiate(service, this::runInner);
             case CALLED_HANDLER -> initiate(partner, () -> partner.call(service, this::handle));
-            case TRY -> initiate(service, () -> service.step(this::runInner, NOTHING, NOTHING));
+            case TRY -> initiate(service, this::runInTry);
             case TRY_WITH_INTENT ->
                 initiate(service, () -> service.bean(Features.IntentSteps.class)
                         .attempt(service.script(this::runInner)));
@@ -137,6 +137,18 @@ final class PairRun {
             }
         });
         hasRun = true;
+    }
+
+    /** A try is rejected for its call only when it returns. */
+    private void runInTry() {
+        try {
+            service.step(this::runInner, NOTHING, NOTHING);
+        } catch (RuntimeException e) {
+            if (cell.inner() == Inner.CALL) {
+                failure = e;
+            }
+            throw e;
+        }
     }
 
     private void initiate(FeatureService initiator, Runnable work) {

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,9 +134,25 @@ public final class ArgumentCodec {
      * @throws IllegalArgumentException if it cannot be made or read, is too long, or would be restored with other values
      */
     public String encode(List<? extends @Nullable Object> arguments) {
+        return encodeAndReport(arguments).text();
+    }
+
+    Encoded encodeAndReport(List<? extends @Nullable Object> arguments) {
         Encoded encoded = encodeAndCompare(arguments);
         encoded.changes().forEach(warnings::changed);
-        return encoded.text();
+        return encoded;
+    }
+
+    /** Returns the data of a value as a text that does not depend on the order of its collections. */
+    static String unordered(Object value) {
+        JsonNode node = value instanceof JsonNode tree ? tree : JSON.valueToTree(value);
+        if (!node.isContainer()) {
+            return node.toString();
+        }
+        Stream<String> parts = node.isArray()
+                ? node.valueStream().map(ArgumentCodec::unordered)
+                : node.propertyStream().map(field -> field.getKey() + ":" + unordered(field.getValue()));
+        return parts.sorted().toList().toString();
     }
 
     Encoded encodeAndCompare(List<? extends @Nullable Object> arguments) {

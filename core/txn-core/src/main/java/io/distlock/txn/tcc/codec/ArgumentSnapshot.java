@@ -46,6 +46,14 @@ public final class ArgumentSnapshot {
         return changedBesides(null);
     }
 
+    /** As {@link #changed}, but ignores fields and map entries that were null or 0. */
+    OptionalInt overwritten() {
+        return parts.stream()
+                .filter(ArgumentSnapshot::isOverwritten)
+                .mapToInt(Part::argument)
+                .findFirst();
+    }
+
     /** As {@link #changed}, but an argument does not count if this object is or contains it. */
     public OptionalInt changedBesides(@Nullable Object exempt) {
         return parts.stream()
@@ -54,6 +62,24 @@ public final class ArgumentSnapshot {
                 .distinct()
                 .filter(index -> !contains(exempt, arguments.get(index)))
                 .findFirst();
+    }
+
+    private static boolean isOverwritten(Part part) {
+        List<@Nullable Object> before = part.contents();
+        List<@Nullable Object> after = contentsOf(part.object());
+        if (after == null || areSame(before, after)) {
+            return false;
+        }
+        if (part.object() instanceof Map<?, ?> map) {
+            return IntStream.iterate(0, key -> key < before.size(), key -> key + 2)
+                    .anyMatch(key -> isOverwritten(before.get(key + 1), map.get(before.get(key))));
+        }
+        return ObjectState.isContainer(part.object())
+                || IntStream.range(0, before.size()).anyMatch(i -> isOverwritten(before.get(i), after.get(i)));
+    }
+
+    private static boolean isOverwritten(@Nullable Object before, @Nullable Object after) {
+        return !ObjectState.isUnset(before) && !isSame(before, after);
     }
 
     @SuppressWarnings("ReferenceEquality")

@@ -12,7 +12,7 @@ public record ArgumentWarnings(String participant, Problems problems) {
     private static final int PATHS_LENGTH_MAX = 500;
 
     /** Throws if the try is rejected. */
-    void changed(String path) {
+    public void changed(String path) {
         problems.report(TccProblem.ARGUMENT_CHANGED, participant, Printable.of(path, PATHS_LENGTH_MAX));
     }
 

@@ -65,6 +65,11 @@ final class ObjectState {
                         || (parent != null && parent.getName().startsWith("com.google.protobuf.GeneratedMessage")));
     }
 
+    /** Whether a field with this value is waiting for a generated one. */
+    static boolean isUnset(@Nullable Object value) {
+        return value == null || (value instanceof Number number && number.doubleValue() == 0);
+    }
+
     static boolean isContainer(Object object) {
         return object instanceof Collection<?>
                 || object instanceof Map<?, ?>

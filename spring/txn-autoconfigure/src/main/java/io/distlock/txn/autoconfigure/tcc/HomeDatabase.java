@@ -1,16 +1,24 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.jdbc.DatabaseLocation;
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.tcc.LocalTransactionException;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,7 +27,7 @@ import org.springframework.core.NestedExceptionUtils;
 
 /**
  * The database that a thread gets without a tenant or other state of a caller. Confirm, cancel and recovery run on such threads, so they
- * would never find a branch that is recorded elsewhere. Thread-safe.
+ * would never find a branch that is recorded elsewhere, or would change another tenant's data. Thread-safe.
  */
 final class HomeDatabase {
 
@@ -29,10 +37,14 @@ final class HomeDatabase {
     private final DataSource dataSource;
     private final AtomicReference<@Nullable Locations> home = new AtomicReference<>();
     private final Problems problems;
+    private final Supplier<List<Object>> tenants;
+    private volatile @Nullable List<Object> homeTenants;
 
-    private record Locations(DatabaseLocation current, DatabaseLocation branchTable) {}
+    /** @param searchPath empty unless the database is PostgreSQL */
+    private record Locations(DatabaseLocation current, DatabaseLocation branchTable, String searchPath) {}
 
-    private HomeDatabase(String manager, DataSource dataSource, Problems problems) {
+    private HomeDatabase(String manager, DataSource dataSource, Supplier<List<Object>> tenants, Problems problems) {
+        this.tenants = tenants;
         this.problems = problems;
         this.manager = manager;
         this.dataSource = dataSource;
@@ -41,10 +53,11 @@ final class HomeDatabase {
     /**
      * Locates the database now if it is available, and otherwise with its first use.
      *
+     * @param tenants returns the tenants that an ORM selects for the calling thread
      * @throws TransactionConfigurationException if the DataSource has no database for such a thread
      */
-    static HomeDatabase of(String manager, DataSource dataSource, Problems problems) {
-        HomeDatabase database = new HomeDatabase(manager, dataSource, problems);
+    static HomeDatabase of(String manager, DataSource dataSource, Supplier<List<Object>> tenants, Problems problems) {
+        HomeDatabase database = new HomeDatabase(manager, dataSource, tenants, problems);
         try {
             database.locate();
         } catch (LocalTransactionException e) {
@@ -69,14 +82,16 @@ final class HomeDatabase {
             home.compareAndSet(
                     null,
                     new Locations(
-                            DatabaseLocation.of(connection), DatabaseLocation.of(connection, BranchSchema.TABLE)));
+                            DatabaseLocation.of(connection),
+                            DatabaseLocation.of(connection, BranchSchema.TABLE),
+                            searchPathOf(connection)));
         } catch (SQLException e) {
             throw new LocalTransactionException(
                     "The default database of '%s' is unavailable: %s".formatted(manager, e.getMessage()), e);
         }
     }
 
-    /** Rejects a connection that uses another branch table. Requires {@link #locate}. */
+    /** Rejects a connection that uses another branch table or schema. Requires {@link #locate}. */
     void require(Connection connection, DatabaseLocation current) throws SQLException {
         Locations expected = Objects.requireNonNull(home.get());
         if (current.equals(expected.current())) {
@@ -86,8 +101,50 @@ final class HomeDatabase {
             throw TccProblem.OTHER_DATABASE.rejection(
                     IllegalStateException::new, current, expected.current(), advice());
         }
+        reportOther(current, expected.current());
+    }
 
-        problems.report(TccProblem.OTHER_SCHEMA, new Detail(current), expected.current(), BranchSchema.TABLE, advice());
+    /** Also finds a tenant that is not first on the path, or that the try has selected itself. Requires {@link #locate}. */
+    void requireSearchPath(Connection connection) throws SQLException {
+        String expected = Objects.requireNonNull(home.get()).searchPath();
+        String current = searchPathOf(connection);
+        if (!current.equals(expected)) {
+            reportOther("the search path " + current, expected);
+        }
+    }
+
+    /** Rejects a thread for which an ORM selects another tenant. */
+    void requireTenant() {
+        List<Object> current = tenants.get();
+        if (current.isEmpty()) {
+            return;
+        }
+        List<Object> expected = homeTenants;
+        if (expected == null) {
+            ThreadFactory threads =
+                    DaemonThreads.named("distlock-default-tenant").withoutThreadLocals();
+            expected = CompletableFuture.supplyAsync(
+                            tenants, task -> threads.newThread(task).start())
+                    .join();
+            homeTenants = expected;
+        }
+        if (!current.equals(expected)) {
+            reportOther("Hibernate's tenant " + current, expected);
+        }
+    }
+
+    private void reportOther(Object current, Object expected) {
+        problems.report(TccProblem.OTHER_SCHEMA, new Detail(current), expected, advice());
+    }
+
+    private static String searchPathOf(Connection connection) throws SQLException {
+        if (DatabaseProduct.of(connection) != DatabaseProduct.POSTGRESQL) {
+            return "";
+        }
+        try (PreparedStatement select = connection.prepareStatement("SELECT current_schemas(false)");
+                ResultSet row = select.executeQuery()) {
+            return row.next() ? row.getString(1) : "";
+        }
     }
 
     private String advice() {

@@ -42,7 +42,7 @@ final class RetriedTryAdvisor extends StaticMethodMatcherPointcutAdvisor {
             return;
         }
         if (!(bean instanceof Advised proxy) || proxy.isFrozen() || !has(proxy, TccAdvisor.class)) {
-            problems.report(TccProblem.RETRY_AS_NEW_BRANCH, type.getName());
+            problems.reportAtStartup(TccProblem.RETRY_AS_NEW_BRANCH, type.getName());
         } else if (!has(proxy, RetriedTryAdvisor.class)) {
             proxy.addAdvisor(0, new RetriedTryAdvisor(coordinator));
         }

@@ -10,6 +10,9 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.aspectj.AbstractAspectJAdvice;
+import org.springframework.aop.framework.Advised;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
@@ -22,23 +25,44 @@ final class RetryAnnotations {
     private static final String SPRING = "org.springframework.resilience.annotation.Retryable";
 
     /** By default, their advice runs after {@link TccAdvisor}, inside the local transaction. */
-    private static final List<String> OTHERS =
-            List.of("org.springframework.retry.annotation.Retryable", "io.github.resilience4j.retry.annotation.Retry");
+    private static final List<Library> OTHERS = List.of(
+            new Library("org.springframework.retry.annotation.Retryable", "org\\.springframework\\.retry\\..*"),
+            new Library(
+                    "io.github.resilience4j.retry.annotation.Retry", "io\\.github\\.resilience4j\\..*\\.RetryAspect"));
+
+    /** @param advice matches the class of its interceptor or aspect */
+    private record Library(String annotation, String advice) {
+
+        /** Whether the application has ordered its advice before the local transaction. */
+        boolean runsOutside(Object bean) {
+            return bean instanceof Advised proxy
+                    && Stream.of(proxy.getAdvisors())
+                            .takeWhile(advisor -> !(advisor instanceof TccAdvisor))
+                            .map(Advisor::getAdvice)
+                            .map(one -> one instanceof AbstractAspectJAdvice aspect
+                                    ? aspect.getAspectJAdviceMethod()
+                                            .getDeclaringClass()
+                                            .getName()
+                                    : one.getClass().getName())
+                            .anyMatch(name -> name.matches(advice));
+        }
+    }
 
     private RetryAnnotations() {}
 
     static boolean isRetried(Class<?> type, Method method) {
-        return has(type, method, SPRING) || hasOther(type, method);
+        return has(type, method, SPRING) || othersOn(type, method).findAny().isPresent();
     }
 
-    /** Only warns: a method that fails before its first write is correct. */
-    static void check(Class<?> type, Fence fence, Problems problems) {
+    /** Reports retries that run inside the local transaction of a TCC method. */
+    static void check(Object bean, Class<?> type, Fence fence, Problems problems) {
         if (fence != Fence.LOCAL_TX) {
             return;
         }
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
-            if (TccAnnotations.isTry(type, method) && hasOther(type, method)) {
-                warn(
+            if (TccAnnotations.isTry(type, method)
+                    && othersOn(type, method).anyMatch(library -> !library.runsOutside(bean))) {
+                report(
                         problems,
                         type,
                         method,
@@ -46,7 +70,7 @@ final class RetryAnnotations {
                                 + " (Spring Boot 4), which gives each attempt a local transaction of its own, or retry in the caller."
                                 + " A retry around the transaction must exclude TransactionInDoubtException, unless its method is @Idempotent");
             } else if (isPhaseTwo(method) && isRetried(type, method)) {
-                warn(
+                report(
                         problems,
                         type,
                         method,
@@ -55,7 +79,7 @@ final class RetryAnnotations {
         }
     }
 
-    private static void warn(Problems problems, Class<?> type, Method method, String remedy) {
+    private static void report(Problems problems, Class<?> type, Method method, String remedy) {
         problems.reportAtStartup(TccProblem.RETRY_IN_ONE_TRANSACTION, type.getName(), method.getName(), remedy);
     }
 
@@ -64,8 +88,8 @@ final class RetryAnnotations {
                 || AnnotatedElementUtils.hasAnnotation(method, Cancel.class);
     }
 
-    private static boolean hasOther(Class<?> type, Method method) {
-        return OTHERS.stream().anyMatch(annotation -> has(type, method, annotation));
+    private static Stream<Library> othersOn(Class<?> type, Method method) {
+        return OTHERS.stream().filter(library -> has(type, method, library.annotation()));
     }
 
     private static boolean has(Class<?> type, Method method, String annotation) {

@@ -11,6 +11,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
@@ -22,6 +24,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * methods that are transactional with the same manager take part in it. Thread-safe.
  */
 final class SpringLocalTransactions implements VerifiedTransactions {
+
+    private static final String ROLLED_BACK = "A local transaction of '%s' has rolled back: %s";
+
+    /** The innermost of these transactions. */
+    private static final ThreadLocal<@Nullable TransactionStatus> RUNNING = new ThreadLocal<>();
 
     private final String name;
     private final PlatformTransactionManager manager;
@@ -76,24 +83,61 @@ final class SpringLocalTransactions implements VerifiedTransactions {
     }
 
     @Override
+    public void verifySearchPath(Connection connection) throws SQLException {
+        if (home != null) {
+            home.requireSearchPath(connection);
+        }
+    }
+
+    @Override
+    public void verifyTenant() {
+        if (home != null) {
+            home.requireTenant();
+        }
+    }
+
+    /** Fails as the commit would. A JDBC manager is left alone, because an EntityManager that only reads cannot flush in its transaction. */
+    @Override
+    public void flush() {
+        TransactionStatus status = RUNNING.get();
+        if (status == null
+                || DataSourceTransactionManager.class.isAssignableFrom(AopProxyUtils.ultimateTargetClass(manager))) {
+            return;
+        }
+        try {
+            status.flush();
+        } catch (RuntimeException e) {
+            throw new LocalTransactionException(ROLLED_BACK.formatted(name, e.getMessage()), e);
+        }
+    }
+
+    @Override
     public <T extends @Nullable Object> T inTransactionOnExistingRow(LocalWork<T> work) throws Exception {
         return execute(work);
     }
 
     private <T extends @Nullable Object> T execute(LocalWork<T> work) throws Exception {
         TransactionStatus status = begin();
+        TransactionStatus outer = RUNNING.get();
+        RUNNING.set(status);
         T result;
         try {
             result = run(work);
         } catch (Throwable t) {
             rollback(status, t);
             throw t;
+        } finally {
+            if (outer == null) {
+                RUNNING.remove();
+            } else {
+                RUNNING.set(outer);
+            }
         }
         try {
             manager.commit(status);
         } catch (RuntimeException e) {
             String problem = CommitFailure.meansRollback(e)
-                    ? "A local transaction of '%s' has rolled back: %s"
+                    ? ROLLED_BACK
                     : "The commit outcome of a local transaction of '%s' is unknown: %s";
             throw new LocalTransactionException(problem.formatted(name, e.getMessage()), e);
         }

@@ -73,17 +73,25 @@ final class TccAdvisor extends AbstractPointcutAdvisor implements MethodIntercep
                 new RunningTry(transaction).register();
             }
             int writes = ConnectionWork.current().writeCount();
-            RunningStep step = new RunningStep(type.getName() + "." + method.getName(), transaction);
+            RunningStep step =
+                    new RunningStep(type.getName() + "." + method.getName(), transaction, hasLocalTransaction);
+            TransactionProblems problems = TransactionProblems.of(transaction);
             Object result;
             try (TransactionCoordinator.Scope running = step.enter()) {
                 result = proceed(invocation, arguments);
             } catch (Exception e) {
-                if (step.hasBranches()
-                        && (retried.isPresent() || !transaction.options().rollbackOnBranchFailure())) {
-                    TransactionProblems.of(transaction).reportAtCommit(TccProblem.BRANCHES_OF_FAILED_TRY, step.name());
+                boolean mayContinue =
+                        retried.isPresent() || !transaction.options().rollbackOnBranchFailure();
+                boolean cancelsTwice = step.end().isPresent() && !hasLocalTransaction;
+                if (step.hasBranches() && mayContinue && !cancelsTwice) {
+                    problems.reportAtCommit(TccProblem.BRANCHES_OF_FAILED_TRY, step.name());
                 }
                 throw e;
             }
+            // The try itself fails. A rejection at the distributed commit would call cancel, and so cause the loss.
+            step.end()
+                    .filter(any -> hasLocalTransaction)
+                    .ifPresent(service -> problems.report(TccProblem.REMOTE_WRITES, step.name(), service));
             if (!hasLocalTransaction
                     && ConnectionWork.current().writeCount() > writes
                     && RunningTry.current().isEmpty()) {

@@ -61,13 +61,13 @@ final class TccBeans implements ParticipantSource {
             Object bean = beans.getBean(name);
             Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
             CoroutineMethods.check(type, problems);
-            StubParticipantCheck.check(name, type, environment, problems);
+            StubParticipantCheck.check(name, bean, type, environment, problems);
             requireReachable(type, bean);
             adviseRetries(bean, type);
             if (!beans.isSingleton(name) && scoped.add(name)) {
                 adviseLaterInstances(name, type);
             }
-            TccBean tcc = make(type, name);
+            TccBean tcc = make(type, name, bean);
             known.putIfAbsent(type, tcc);
             participants.addAll(tcc.participants());
         }
@@ -102,10 +102,10 @@ final class TccBeans implements ParticipantSource {
         });
     }
 
-    private TccBean make(Class<?> type, String name) {
+    private TccBean make(Class<?> type, String name, Object bean) {
         TccParticipant annotation = Objects.requireNonNull(
                 AnnotatedElementUtils.findMergedAnnotation(type, TccParticipant.class), type::getName);
-        RetryAnnotations.check(type, annotation.fence(), problems);
+        RetryAnnotations.check(bean, type, annotation.fence(), problems);
         StepPropagationCheck.check(type, annotation.fence(), problems);
         EndingTarget target = new EndingTarget(() -> beans.getBean(name));
         DatabaseRouting routing = managers.routing();

@@ -1,10 +1,7 @@
 package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.diagnostics.Problems;
-import io.distlock.diagnostics.catalog.TccProblem;
-import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.BeanChoice;
-import io.distlock.spring.ConfigurationException;
 import io.distlock.spring.jdbc.DatabaseInitializers;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
@@ -12,24 +9,27 @@ import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.tcc.DatabaseRouting;
-import java.sql.Connection;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.ClassUtils;
 
 /** The local transactions of participants, one for each manager in use, whose database is prepared with the first use. Thread-safe. */
 final class TccManagers {
 
-    private static final Logger log = LoggerFactory.getLogger(TccManagers.class);
+    private static final boolean HAS_HIBERNATE = Stream.of(
+                    "org.hibernate.SessionFactory", "org.springframework.orm.jpa.JpaTransactionManager")
+            .allMatch(type -> ClassUtils.isPresent(type, TccManagers.class.getClassLoader()));
 
     private final TccProperties properties;
     private final SchemaInitialization initialization;
@@ -103,49 +103,16 @@ final class TccManagers {
                 name,
                 manager,
                 dataSource,
-                routing() == null ? HomeDatabase.of(name, dataSource, problems) : null,
+                routing() == null ? HomeDatabase.of(name, dataSource, tenantsOf(manager), problems) : null,
                 problems);
         inEachDatabase(() -> BranchSchema.prepare(dataSource, initialization));
-        warnOfSharedTables(dataSource);
         beans.getBeanProvider(PoolLimits.class)
                 .ifAvailable(limits -> limits.leaveRoomForParticipants(dataSource, problems));
         return made;
     }
 
-    /** Other instances find the database of a branch by its row, so each schema needs a table of its own. */
-    private void warnOfSharedTables(DataSource dataSource) {
-        DatabaseRouting routing = routing();
-        if (routing == null) {
-            return;
-        }
-        record Route(String key, DatabaseLocation current, DatabaseLocation table) {}
-        Map<DatabaseLocation, Route> byTable = new HashMap<>();
-        for (String key : routing.all()) {
-            try {
-                Route route = routing.within(key, () -> {
-                    try (Connection connection = dataSource.getConnection()) {
-                        return new Route(
-                                key,
-                                DatabaseLocation.of(connection),
-                                DatabaseLocation.of(connection, BranchSchema.TABLE));
-                    }
-                });
-                Route first = byTable.putIfAbsent(route.table(), route);
-                if (first != null && !first.current().equals(route.current())) {
-                    ApplicationProblems.of(beans)
-                            .report(
-                                    TccProblem.SHARED_BRANCH_TABLE,
-                                    first.key(),
-                                    key,
-                                    route.table(),
-                                    BranchSchema.TABLE);
-                    return;
-                }
-            } catch (ConfigurationException rejected) {
-                throw rejected;
-            } catch (Exception e) {
-                log.debug("Cannot locate database '{}'", key, e); // BranchSchema has reported it
-            }
-        }
+    private Supplier<List<Object>> tenantsOf(PlatformTransactionManager manager) {
+        Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(manager), manager);
+        return HAS_HIBERNATE ? new HibernateTenants(target, beans) : List::of;
     }
 }

@@ -63,7 +63,7 @@ class JoinedTransactionTests {
         app.rollBack(() -> {
             app.insert("before");
             try (TransactionCoordinator.Scope unused = new RunningStep(
-                            "step", ThreadTransaction.current().orElseThrow().transaction())
+                            "step", ThreadTransaction.current().orElseThrow().transaction(), true)
                     .enter()) {
                 app.inLocal(() -> app.insert("step"));
             }

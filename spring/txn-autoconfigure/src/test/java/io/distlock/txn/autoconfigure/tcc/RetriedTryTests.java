@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
@@ -26,14 +24,10 @@ import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -41,7 +35,6 @@ import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
 
 /** Spring Framework's {@code @Retryable} on participant methods. */
-@ExtendWith(OutputCaptureExtension.class)
 class RetriedTryTests {
 
     private final List<BranchId> charges = new CopyOnWriteArrayList<>();
@@ -126,34 +119,21 @@ class RetriedTryTests {
     }
 
     @Test
-    void retriedCancelWithTheDefaultFenceIsReported(CapturedOutput output) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
-        logger.setLevel(Level.WARN);
-        try {
-            runner.withBean(Points.class).run(context -> assertThat(context).hasNotFailed());
-        } finally {
-            logger.setLevel(null);
-        }
-
-        assertThat(output)
-                .contains("Points.revoke", TccProblem.RETRY_IN_ONE_TRANSACTION.tag())
-                .doesNotContain("Points.grant", "Card.");
+    void retriedCancelWithTheDefaultFenceIsRejected() {
+        runner.withBean(Points.class).run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("Points.revoke")
+                .hasStackTraceContaining(TccProblem.RETRY_IN_ONE_TRANSACTION.tag()));
     }
 
     @Test
-    void proxyThatCannotShareTheBranchIsReported(CapturedOutput output) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
-        logger.setLevel(Level.WARN);
+    void proxyThatCannotShareTheBranchIsRejected() {
         ProxyFactory factory = new ProxyFactory(new Points());
         factory.setFrozen(true);
-        try {
-            RetriedTryAdvisor.addTo(
-                    factory.getProxy(), Points.class, () -> fail("not needed at startup"), Problems.withDefaults());
-        } finally {
-            logger.setLevel(null);
-        }
 
-        assertThat(output).contains(TccProblem.RETRY_AS_NEW_BRANCH.tag(), "Points");
+        assertThatThrownBy(() -> RetriedTryAdvisor.addTo(
+                        factory.getProxy(), Points.class, () -> fail("not needed at startup"), Problems.withDefaults()))
+                .hasMessageContainingAll(TccProblem.RETRY_AS_NEW_BRANCH.tag(), "Points");
     }
 
     private void charge(BranchId key) {

@@ -22,24 +22,17 @@ class StepPropagationTests {
             .withBean(DataSource.class, () -> JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "sa", ""))
             .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
 
-    private final ApplicationContextRunner rejecting = runner.withPropertyValues("distlock.diagnostics.reject=tcc.*");
-
     @Test
-    void cancelWithItsOwnTransactionIsReported() {
-        rejecting.withBean(Fenced.class).run(context -> assertThat(context)
+    void cancelWithItsOwnTransactionIsRejected() {
+        runner.withBean(Fenced.class).run(context -> assertThat(context)
                 .getFailure()
                 .hasStackTraceContaining("Fenced.refund has the propagation REQUIRES_NEW")
                 .hasStackTraceContaining(TccProblem.SEPARATE_TRANSACTION.tag()));
     }
 
     @Test
-    void strictModeAcceptsIt() {
-        runner.withBean(Fenced.class).run(context -> assertThat(context).hasNotFailed());
-    }
-
-    @Test
     void intentHasNoTransactionToLeave() {
-        rejecting.withBean(Unfenced.class).run(context -> assertThat(context).hasNotFailed());
+        runner.withBean(Unfenced.class).run(context -> assertThat(context).hasNotFailed());
     }
 
     static class Payments {

@@ -16,6 +16,7 @@ import io.distlock.txn.tcc.TccBean;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
 import java.sql.Connection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +64,7 @@ class TccPostgresIT {
                 "manager",
                 new JdbcTransactionManager(readOnly),
                 readOnly,
-                HomeDatabase.of("manager", readOnly, problems),
+                HomeDatabase.of("manager", readOnly, List::of, problems),
                 problems);
         TransactionParticipant stock =
                 TccBean.of(new Stock(), transactions).participants().get(0);

@@ -3,18 +3,21 @@ package io.distlock.txn.autoconfigure.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.PostgresServer;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
+import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.tcc.BranchTable;
 import io.distlock.txn.tcc.Cancel;
+import io.distlock.txn.tcc.Confirm;
 import io.distlock.txn.tcc.DatabaseRouting;
+import io.distlock.txn.tcc.Fence;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
 import java.sql.Connection;
@@ -22,41 +25,45 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** A DataSource that selects the schema of a tenant, with one URL for all of them. */
 @Tag("database")
-@ExtendWith(OutputCaptureExtension.class)
 class TenantSchemaIT {
 
     private static final String POSTGRES = "io.distlock.devservers.DatabaseServer#isPostgres";
     private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
+
+    private static final List<String> STOCKS = List.of("stock", "north.stock", "south.stock");
 
     private static DatabaseServer server;
 
     private volatile String defaultTenant = "";
     private volatile boolean available = true;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(TccDatabaseIT.CONFIGURATION)
             .withBean(DataSource.class, Tenants::new)
             .withBean(Stock.class)
+            .withBean(StockWithIntent.class)
             .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
 
     /** North has its own branch table. South and east have none. */
@@ -70,6 +77,10 @@ class TenantSchemaIT {
             SqlScript.of("CREATE SCHEMA north; CREATE SCHEMA south; CREATE SCHEMA east")
                     .run(connection);
             table.run(connection);
+            for (String stock : STOCKS) {
+                SqlScript.of("CREATE TABLE %1$s (free INT); INSERT INTO %1$s VALUES (10)".formatted(stock))
+                        .run(connection);
+            }
             select(connection, "north");
             table.run(connection);
         }
@@ -82,8 +93,8 @@ class TenantSchemaIT {
 
     @AfterEach
     void reset() {
+        STOCKS.forEach(stock -> new JdbcTemplate(server.dataSource()).update("UPDATE " + stock + " SET free = 10"));
         TENANT.remove();
-        logger.setLevel(null);
     }
 
     @Test
@@ -101,34 +112,90 @@ class TenantSchemaIT {
         });
     }
 
-    /** The same happens if a role has a schema of its own. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(classes = {Stock.class, StockWithIntent.class})
     @EnabledIf(POSTGRES)
-    void searchPathThatLeadsToTheSameTableIsAcceptedWithAWarning(CapturedOutput output) {
-        logger.setLevel(Level.WARN);
+    void searchPathThatLeadsToTheSameBranchTableIsRejected(Class<? extends Steps> participant) {
+        runner.run(context -> {
+            TENANT.set("south");
 
-        runner.run(context -> assertThat(order(context, "south")).isEqualTo("taken"));
+            assertThatThrownBy(() ->
+                            decline(context, () -> context.getBean(participant).take(null)))
+                    .hasMessageContainingAll(TccProblem.OTHER_SCHEMA.tag(), "south", "DatabaseRouting");
 
-        assertThat(output).containsOnlyOnce(TccProblem.OTHER_SCHEMA.tag());
-    }
-
-    @Test
-    void databaseRoutingAllowsATablePerSchema(CapturedOutput output) {
-        logger.setLevel(Level.WARN);
-        runner.withBean(DatabaseRouting.class, () -> new Routing(List.of("", "north")))
-                .run(context -> assertThat(order(context, "north")).isEqualTo("taken"));
-
-        assertThat(output).doesNotContain(TccProblem.SHARED_BRANCH_TABLE.tag());
+            assertThat(free()).containsOnly(10);
+        });
     }
 
     @Test
     @EnabledIf(POSTGRES)
-    void routedSchemasThatShareABranchTableAreReported(CapturedOutput output) {
-        logger.setLevel(Level.WARN);
-        runner.withBean(DatabaseRouting.class, () -> new Routing(List.of("south", "east")))
-                .run(context -> assertThat(context).hasNotFailed());
+    void tenantThatIsSecondOnTheSearchPathIsRejected() {
+        defaultTenant = "east";
+        runner.run(context -> {
+            TENANT.set("east, south");
 
-        assertThat(output).contains(TccProblem.SHARED_BRANCH_TABLE.tag(), "'south' and 'east'");
+            assertThatThrownBy(() ->
+                            decline(context, () -> context.getBean(Stock.class).take(null)))
+                    .hasMessageContainingAll(TccProblem.OTHER_SCHEMA.tag(), "south");
+
+            assertThat(free()).containsOnly(10);
+        });
+    }
+
+    /** As an aspect does that runs inside the transaction. */
+    @ParameterizedTest
+    @CsvSource({"north, true", "north, false", "south, true", "south, false"})
+    void tryThatSelectsASchemaItselfIsRejected(String tenant, boolean withSql) {
+        runner.run(context -> {
+            ConnectionCallback<String> selection = connection -> {
+                if (withSql) {
+                    select(connection, tenant);
+                } else if (DatabaseServer.isPostgres()) {
+                    connection.setSchema(tenant);
+                } else {
+                    connection.setCatalog(tenant);
+                }
+                return tenant;
+            };
+            Stock stock = context.getBean(Stock.class);
+            stock.beforeTry(selection);
+
+            assertThatThrownBy(() -> decline(context, () -> stock.take(null)))
+                    .hasMessageContaining(DatabaseServer.isPostgres() ? TccProblem.OTHER_SCHEMA.tag() : "branch");
+
+            assertThat(free()).containsOnly(10);
+        });
+    }
+
+    @Test
+    void tryInTheDefaultSchemaIsCancelledThere() {
+        runner.run(context -> assertThatThrownBy(() ->
+                        decline(context, () -> context.getBean(Stock.class).take(null)))
+                .hasMessage("declined"));
+
+        assertThat(free()).containsOnly(10);
+    }
+
+    /** South has no branch table, so on PostgreSQL it shares that of the default schema. */
+    @ParameterizedTest
+    @ValueSource(classes = {Stock.class, StockWithIntent.class})
+    void anotherInstanceCancelsInTheSchemaOfTheTry(Class<? extends Steps> participant) {
+        String tenant = DatabaseServer.isPostgres() ? "south" : "north";
+        ApplicationContextRunner routed =
+                runner.withBean(DatabaseRouting.class, () -> new Routing(List.of("", tenant)));
+        routed.run(first -> {
+            TENANT.set(tenant);
+            assertThatThrownBy(() -> decline(first, () -> {
+                        BranchId branch = first.getBean(participant).take(null);
+                        assertThat(free()).containsOnlyOnce(9);
+                        CompletableFuture.runAsync(() -> routed.run(second -> rollBack(second, branch)))
+                                .join();
+                        assertThat(free()).containsOnly(10);
+                    }))
+                    .hasMessage("declined");
+        });
+
+        assertThat(free()).containsOnly(10);
     }
 
     @Test
@@ -142,17 +209,36 @@ class TenantSchemaIT {
     }
 
     private static void assertThatNorthIsRejected(ApplicationContext context) {
-        assertThatThrownBy(() -> order(context, "north"))
+        TENANT.set("north");
+        assertThatThrownBy(() ->
+                        decline(context, () -> context.getBean(Stock.class).take(null)))
                 .hasMessageContainingAll(TccProblem.OTHER_DATABASE.tag(), "north", "DatabaseRouting");
         assertThat(new JdbcTemplate(server.dataSource())
                         .queryForList("SELECT branch FROM north.distlock_txn_branch WHERE state = 'TRIED'"))
                 .isEmpty();
     }
 
-    private static String order(ApplicationContext context, String tenant) throws Exception {
-        TENANT.set(tenant);
-        return context.getBean(TransactionCoordinator.class)
-                .execute(TransactionOptions.of("order"), context.getBean(Stock.class)::take);
+    private static void decline(ApplicationContext context, Runnable work) throws Exception {
+        context.getBean(TransactionCoordinator.class)
+                .execute(TransactionOptions.of("order").withTimeout(TestTimeout.NEVER), () -> {
+                    work.run();
+                    throw new IllegalStateException("declined");
+                });
+    }
+
+    private static void rollBack(ApplicationContext instance, BranchId branch) throws Exception {
+        TransactionParticipant participant = instance.getBean(TccBeans.class).participants().stream()
+                .filter(one -> one.name().equals(branch.participant()))
+                .findFirst()
+                .orElseThrow();
+        participant.rollback(branch);
+    }
+
+    private static List<Integer> free() {
+        JdbcTemplate jdbc = new JdbcTemplate(server.dataSource());
+        return STOCKS.stream()
+                .map(stock -> Objects.requireNonNull(jdbc.queryForObject("SELECT free FROM " + stock, Integer.class)))
+                .toList();
     }
 
     /** Uses SQL, which the drivers do not track. */
@@ -202,15 +288,49 @@ class TenantSchemaIT {
         }
     }
 
-    @TccParticipant("stock")
-    static class Stock {
+    abstract static class Steps {
 
-        @Try(compensating = true)
-        public String take() {
-            return "taken";
+        private final JdbcTemplate jdbc;
+        private volatile ConnectionCallback<String> beforeTry = connection -> "";
+
+        Steps(DataSource dataSource) {
+            this.jdbc = new JdbcTemplate(dataSource);
         }
 
+        void beforeTry(ConnectionCallback<String> action) {
+            beforeTry = action;
+        }
+
+        @Try
+        public BranchId take(@Nullable BranchId branch) {
+            jdbc.execute(beforeTry);
+            jdbc.update("UPDATE stock SET free = free - 1");
+            return Objects.requireNonNull(branch);
+        }
+
+        @Confirm
+        public void ship() {}
+
         @Cancel
-        public void putBack() {}
+        public void putBack() {
+            jdbc.update("UPDATE stock SET free = free + 1");
+        }
+    }
+
+    @TccParticipant("stock")
+    static class Stock extends Steps {
+
+        Stock(DataSource dataSource) {
+            super(dataSource);
+        }
+    }
+
+    /** Its SQL stands for an external effect, so it does not join the transaction. */
+    @TccParticipant(name = "intent", fence = Fence.INTENT)
+    static class StockWithIntent extends Steps {
+
+        StockWithIntent(DataSource dataSource) {
+            super(dataSource);
+        }
     }
 }

@@ -321,7 +321,7 @@ class LocalTransactionTests {
                         work.local(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> work.insert("independent"));
                         Transaction transaction =
                                 ThreadTransaction.current().orElseThrow().transaction();
-                        try (TransactionCoordinator.Scope step = new RunningStep("step", transaction).enter()) {
+                        try (TransactionCoordinator.Scope step = new RunningStep("step", transaction, true).enter()) {
                             work.insert("compensated");
                         }
                         throw new IllegalArgumentException();

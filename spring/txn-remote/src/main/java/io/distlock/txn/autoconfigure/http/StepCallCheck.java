@@ -7,8 +7,8 @@ import io.distlock.txn.engine.TransactionProblems;
 import io.distlock.txn.remote.OutgoingCall;
 
 /**
- * Reports a call of a try that changes another service. Depending on the mode, a rollback undoes that change or leaves it to cancel, and
- * only the application knows which it expects.
+ * Detects a call of a try that changes another service. If its writes join the transaction, a rollback would undo them and cancel would undo
+ * them again. The try then fails when it returns. If that would call cancel too, or the writes are not certain, this only warns.
  *
  * @param transaction the transaction that the call has joined
  * @param isSafe whether the method of the request promises to change nothing
@@ -25,7 +25,10 @@ record StepCallCheck(RunningStep step, Transaction transaction, String service, 
         if (step.commits(transaction)) {
             problems.reportAtCommit(TccProblem.CALL_COMMITS_WITH_TRY, step.name(), service);
         } else if (step.belongsTo(transaction) && call.mayHaveWritten()) {
-            problems.reportAtCommit(TccProblem.REMOTE_WRITES, step.name(), service);
+            boolean failsTry = call.hasReportedWrites() && step.wroteIn(service);
+            if (!failsTry) {
+                problems.reportAtCommit(TccProblem.JOINED_CALL, step.name(), service);
+            }
         }
     }
 }
