@@ -156,6 +156,22 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- this and the next two only to identify the user of an idempotent call -->
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-oauth2-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>context-propagation</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- only for package testcontext, which the TestContext framework loads -->
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>

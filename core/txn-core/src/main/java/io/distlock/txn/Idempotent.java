@@ -19,7 +19,8 @@ import java.lang.annotation.Target;
  * <p>Every exception rolls the work and the record back, also a checked one, unless {@code noRollbackFor} names it.
  *
  * <p>Requires {@code distlock.txn.idempotency.enabled=true} and the table {@code distlock_txn_request}. A call can throw {@link
- * InvalidIdempotencyKeyException}, {@link RequestInProgressException} or {@link IdempotencyKeyReusedException}. The method has not run then.
+ * InvalidIdempotencyKeyException}, {@link RequestInProgressException} or {@link IdempotencyKeyReusedException}. The method has not run then,
+ * and an enclosing transaction can still commit.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

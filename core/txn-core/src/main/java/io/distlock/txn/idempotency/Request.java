@@ -3,6 +3,7 @@ package io.distlock.txn.idempotency;
 import io.distlock.txn.InvalidIdempotencyKeyException;
 import io.distlock.txn.tcc.codec.ArgumentRecord;
 import io.distlock.txn.tcc.codec.Digest;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * A call of an idempotent method. Only digests are stored, neither keys nor arguments. Create it right before the claim, which may read
  * the arguments again.
  *
- * <p>A fingerprint stays the same when a class gains a field that has its default value, and ignores the caches of Avro and Protocol
- * Buffers values. Stored rows can also have digests that count either, and this class recognizes them.
+ * <p>The ID and the fingerprint stay the same when a class gains a field that has its default value, and ignore the caches of Avro and
+ * Protocol Buffers values. Stored rows can also have digests that count either, and this class recognizes them. Immutable.
  */
 public final class Request {
 
@@ -26,27 +27,44 @@ public final class Request {
     /** Another one, with the {@link #fingerprint} of a row whose column has another digest. */
     private static final String CONTENT_FIELD = "requestContent";
 
+    /** The last one, with the digest of the {@linkplain #by users}. It is empty for a call without one, and absent from older rows. */
+    private static final String USER_FIELD = "user";
+
     private static final int KEY_LENGTH_MAX = 255;
 
-    private final String name;
-    private final String id;
-    private final Optional<String> formerId;
-    private final List<@Nullable Object> data;
-    private final String fingerprint;
+    /**
+     * An authenticated user.
+     *
+     * @param issuer of the user's token; null without one
+     */
+    public record User(String name, @Nullable String issuer) {}
 
-    private Request(String name, String id, Optional<String> formerId, List<@Nullable Object> data) {
+    /**
+     * @param stored the IDs of the request's rows: its {@linkplain #idOf own}, and one that counts default values if that differs
+     * @param former another ID under which the request may be stored, which counts the caches of a generated key
+     */
+    private record Ids(List<String> stored, Optional<String> former) {}
+
+    /** The principal and arguments, with their digest. */
+    private record Content(List<@Nullable Object> data, String fingerprint) {}
+
+    private final String name;
+    private final Ids ids;
+    private final Content content;
+    private final String users;
+
+    private Request(String name, Ids ids, Content content, String users) {
         this.name = name;
-        this.id = id;
-        this.formerId = formerId;
-        this.data = data;
-        this.fingerprint = attempt(Digest::ofContentWithoutDefaults, name, data)
-                .orElseGet(() -> Digest.ofContent(subjectOf(name), data));
+        this.ids = ids;
+        this.content = content;
+        this.users = users;
     }
 
     /**
      * Describes a call.
      *
      * @param service keeps services apart that share a database and consume the same message
+     * @param principal the name that counts in the fingerprint, which all releases compare
      * @throws InvalidIdempotencyKeyException if a part of the key is missing or too long
      * @throws IllegalArgumentException if a value cannot be written as JSON
      */
@@ -56,25 +74,22 @@ public final class Request {
             @Nullable Object key,
             @Nullable String principal,
             List<? extends @Nullable Object> arguments) {
-        String id = idOf(service, name, key);
-        Optional<String> formerId = key instanceof String
-                ? Optional.empty()
-                : attempt(Digest::of, name, scoped(service, name, key)).filter(other -> !other.equals(id));
-        return new Request(name, id, formerId, Arrays.asList(principal, arguments));
+        Ids ids = idsOf(service, name, key);
+        List<@Nullable Object> data = Arrays.asList(principal, arguments);
+        return new Request(name, ids, new Content(data, stableDigest(name, data)), "");
     }
 
     /** Identifies the service, operation and key, with the exceptions of {@link #of}. */
     public static String idOf(String service, String name, @Nullable Object key) {
         requireValid(name, key);
-        return Digest.ofContent(subjectOf(name), scoped(service, name, key));
+        return stableDigest(name, scoped(service, name, key));
     }
 
-    /** Whether a valid key has a field that a deployment may have added with a default value, which made it another key. */
-    public static boolean hasDefaultField(String name, Object key) {
-        return !(key instanceof CharSequence)
-                && attempt(Digest::ofContentWithoutDefaults, name, key)
-                        .filter(stable -> !stable.equals(Digest.ofContent(subjectOf(name), key)))
-                        .isPresent();
+    /** Returns this call with its users. Only a call with the same users gets its result. */
+    public Request by(List<User> users) {
+        List<List<@Nullable String>> names = new ArrayList<>();
+        users.forEach(user -> names.add(Arrays.asList(user.name(), user.issuer())));
+        return new Request(name, ids, content, names.isEmpty() ? "" : Digest.of(subjectOf(name), names));
     }
 
     /** The name of the operation. */
@@ -82,25 +97,34 @@ public final class Request {
         return name;
     }
 
-    String id() {
-        return id;
+    /** The IDs of the request's rows, in the order of their claims. */
+    List<String> ids() {
+        return ids.stored();
     }
 
-    /** Another ID under which the request may be stored, which counts the caches of a generated key. */
+    /** An ID under which only older releases have stored the request. */
     Optional<String> formerId() {
-        return formerId;
+        return ids.former();
     }
 
     /** Identifies the principal and arguments. */
     String fingerprint() {
-        return fingerprint;
+        return content.fingerprint();
+    }
+
+    /** Returns the text to store for a result, which is a JSON object. The column has room beyond the limit of results. */
+    String recordOf(String result) {
+        return result.substring(0, result.length() - 1) + ",\"" + USER_FIELD + "\":\"" + users + "\"}";
     }
 
     /** Whether this call repeats the one that has stored a fingerprint and, unless it failed, a result. */
     boolean repeats(String storedFingerprint, @Nullable String storedResult) {
+        if (!fieldOf(storedResult, USER_FIELD).orElse(users).equals(users)) {
+            return false;
+        }
         Optional<String> stable = fieldOf(storedResult, STABLE_FIELD);
         String stored = stable.orElse(storedFingerprint);
-        return fieldOf(storedResult, CONTENT_FIELD).orElse(stored).equals(fingerprint)
+        return fieldOf(storedResult, CONTENT_FIELD).orElse(stored).equals(fingerprint())
                 || hasDigest(Digest::withoutDefaults, stored)
                 || (stable.isEmpty() && hasDigest(Digest::of, stored));
     }
@@ -122,7 +146,26 @@ public final class Request {
     }
 
     private boolean hasDigest(BiFunction<String, Object, String> digest, String stored) {
-        return attempt(digest, name, data).filter(stored::equals).isPresent();
+        return attempt(digest, name, content.data()).filter(stored::equals).isPresent();
+    }
+
+    /** Instances of the last release know only the ID that counts default values, so such a key has a row under both. */
+    private static Ids idsOf(String service, String name, @Nullable Object key) {
+        String id = idOf(service, name, key);
+        if (key instanceof String) {
+            return new Ids(List.of(id), Optional.empty());
+        }
+        List<@Nullable Object> scoped = scoped(service, name, key);
+        List<String> stored = attempt(Digest::ofContent, name, scoped)
+                .filter(withDefaults -> !withDefaults.equals(id))
+                .map(withDefaults -> List.of(id, withDefaults))
+                .orElse(List.of(id));
+        return new Ids(stored, attempt(Digest::of, name, scoped).filter(other -> !stored.contains(other)));
+    }
+
+    private static String stableDigest(String name, Object value) {
+        return attempt(Digest::ofContentWithoutDefaults, name, value)
+                .orElseGet(() -> Digest.ofContent(subjectOf(name), value));
     }
 
     private static Optional<String> fieldOf(@Nullable String result, String field) {

@@ -62,7 +62,7 @@ public final class RequestTable {
     }
 
     /**
-     * Reserves the key in the connection's transaction, which must roll back after an exception.
+     * Reserves the key in the connection's transaction, which must roll back after an exception, at least to a savepoint before this call.
      *
      * @param waitTime rounded up to seconds
      * @param onMismatch runs before the exception if the earlier call differs
@@ -72,18 +72,27 @@ public final class RequestTable {
      */
     public Optional<String> claim(Request request, Duration retention, Duration waitTime, Runnable onMismatch)
             throws SQLException {
-        Optional<String> result = claimRow(request.id(), request, retention, waitTime, onMismatch);
-        if (result.isEmpty() && request.formerId().isPresent()) {
-            // A query would lock a gap on MySQL, or a predicate under SERIALIZABLE, and so conflict with other keys.
-            result = claimRow(request.formerId().get(), request, ALREADY_EXPIRED, waitTime, onMismatch);
-            if (result.isPresent()) { // the new row must not stay empty
-                try (PreparedStatement delete = prepare("DELETE FROM distlock_txn_request WHERE id = ?", waitTime)) {
-                    delete.setString(1, request.id());
-                    delete.executeUpdate();
+        List<String> ids = new ArrayList<>(request.ids());
+        // A query would lock a gap on MySQL, or a predicate under SERIALIZABLE, and so conflict with other keys.
+        request.formerId().ifPresent(ids::add);
+        for (int i = 0; i < ids.size(); i++) {
+            Duration time = i < request.ids().size() ? retention : ALREADY_EXPIRED;
+            Optional<String> result = claimRow(ids.get(i), request, time, waitTime, onMismatch);
+            if (result.isPresent()) {
+                for (String claimed : ids.subList(0, i)) {
+                    delete(claimed, waitTime); // the new row must not stay empty
                 }
+                return result;
             }
         }
-        return result;
+        return Optional.empty();
+    }
+
+    private void delete(String id, Duration waitTime) throws SQLException {
+        try (PreparedStatement delete = prepare("DELETE FROM distlock_txn_request WHERE id = ?", waitTime)) {
+            delete.setString(1, id);
+            delete.executeUpdate();
+        }
     }
 
     private Optional<String> claimRow(
@@ -123,7 +132,7 @@ public final class RequestTable {
         }
         try (PreparedStatement select =
                 connection.prepareStatement("SELECT 1 FROM distlock_txn_request WHERE id = ? AND result IS NULL")) {
-            select.setString(1, request.id());
+            select.setString(1, request.ids().get(0));
             try (ResultSet row = select.executeQuery()) {
                 return !row.next();
             }
@@ -132,10 +141,13 @@ public final class RequestTable {
 
     /** Stores the result in the transaction that has claimed the key. The retention starts again, because the call may have outlasted it. */
     public void complete(Request request, String result, Duration retention) throws SQLException {
-        if (!store(request.id(), result, retention)) {
-            throw new IllegalStateException(
-                    "The transaction of '%s' was rolled back while the method ran, for example by a deadlock whose exception it caught"
-                            .formatted(request.name()));
+        String text = request.recordOf(result);
+        for (String id : request.ids()) {
+            if (!store(id, text, retention)) {
+                throw new IllegalStateException(
+                        "The transaction of '%s' was rolled back while the method ran, for example by a deadlock whose exception it caught"
+                                .formatted(request.name()));
+            }
         }
     }
 

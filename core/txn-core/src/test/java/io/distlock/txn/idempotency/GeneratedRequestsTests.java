@@ -161,7 +161,7 @@ class GeneratedRequestsTests {
                     .containsExactly(
                             "77abab2d3f9fcd8b361fd102348113a6da8121255fcdb6189e2b3ffad0b43926",
                             "dbc0c0e2c7d9db69d2ca39de680d32d0b6e4c2932e444958658004d1eb3332c4",
-                            RESULT);
+                            "{\"version\":1,\"arguments\":[1],\"user\":\"\"}");
             assertThat(row.next()).isFalse();
         }
         assertThat(runs(text("a"), new Event(text("tea")))).isFalse();

@@ -119,6 +119,18 @@ class ReleasedFormatTests {
         assertThat(claim("avro-key", used(avro("a")), "tea")).isPresent();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a66c1c3a", "d66f4be2", "7fd4d8c2"})
+    void recordWithoutAUserIsComparedByItsFingerprintAlone(String release) throws SQLException {
+        load(release);
+        Request repeat = request("text", "a", "tea").by(List.of(new Request.User("alice", "https://north.example")));
+
+        try (Connection connection = database.getConnection()) {
+            assertThat(new RequestTable(connection).claim(repeat, CENTURY, TestTimeout.LIMIT, () -> {}))
+                    .isPresent();
+        }
+    }
+
     private void assertRejected(String name, Object key, Object argument, String reason) {
         assertThatThrownBy(() -> claim(name, key, argument), name)
                 .isInstanceOf(IdempotencyKeyReusedException.class)

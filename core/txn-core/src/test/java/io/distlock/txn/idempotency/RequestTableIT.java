@@ -21,6 +21,8 @@ class RequestTableIT {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final Duration EXPIRED = Duration.ofMinutes(-2);
 
+    private static final String RESULT = "{\"version\":1,\"arguments\":[\"done\"]}";
+
     private final Request request = Request.of("orders", "place", "a", null, List.of());
 
     @Test
@@ -70,12 +72,15 @@ class RequestTableIT {
                 assertThat(table.claim(request, EXPIRED, LONG, () -> {})).isEmpty();
                 assertThat(table.claim(request, LONG, LONG, () -> {})).isEmpty();
                 assertThat(table.hasLostClaim(request)).isFalse();
-                table.complete(request, "done", LONG);
-                assertThat(table.claim(request, LONG, LONG, () -> {})).contains("done");
+                table.complete(request, RESULT, LONG);
+                assertThat(table.claim(request, LONG, LONG, () -> {}))
+                        .get()
+                        .asString()
+                        .contains("done");
 
                 Request unclaimed = Request.of("orders", "place", "b", null, List.of());
-                assertThatIllegalStateException().isThrownBy(() -> table.complete(request, "again", LONG));
-                assertThatIllegalStateException().isThrownBy(() -> table.complete(unclaimed, "done", LONG));
+                assertThatIllegalStateException().isThrownBy(() -> table.complete(request, RESULT, LONG));
+                assertThatIllegalStateException().isThrownBy(() -> table.complete(unclaimed, RESULT, LONG));
             }
         }
     }

@@ -20,8 +20,12 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 
-/** Auto-configuration of {@link io.distlock.txn.Idempotent}. It follows Spring Boot's transaction advice, so that its own runs inside. */
+/**
+ * Auto-configuration of {@link io.distlock.txn.Idempotent}. It follows Spring Boot's transaction advice, so that its own runs inside. Its web
+ * filter can change threads, so it precedes the one that returns an incoming call to the thread of its transaction.
+ */
 @AutoConfiguration(
+        beforeName = "io.distlock.txn.autoconfigure.http.reactive.HttpBranchWebFluxAutoConfiguration",
         afterName = {
             "org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration",
             "org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration"
@@ -77,6 +81,12 @@ public final class IdempotencyAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
+        ReactiveUsers idempotentReactiveUsers(ConfigurableListableBeanFactory beans) {
+            return new ReactiveUsers(ApplicationProblems.of(beans));
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
         IdempotentMethods idempotentMethods(
                 RequestStores stores,
                 TccProperties tcc,
@@ -108,6 +118,18 @@ public final class IdempotencyAutoConfiguration {
         @ConditionalOnMissingBean
         IdempotencyExceptionHandler idempotencyExceptionHandler() {
             return new IdempotencyExceptionHandler();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnSwitch(IdempotencyProperties.ENABLED)
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+    static class WebFluxConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean
+        ReactiveUserFilter idempotentReactiveUserFilter(ReactiveUsers users) {
+            return new ReactiveUserFilter(users);
         }
     }
 }

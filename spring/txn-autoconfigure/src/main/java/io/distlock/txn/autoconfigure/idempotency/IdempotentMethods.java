@@ -79,9 +79,12 @@ final class IdempotentMethods {
                 environment.getProperty("spring.application.name", ""),
                 name,
                 MethodExpression.parse(scope, "key", annotation.getString("key")));
-        RequestParameters parameters = new RequestParameters(method);
-        new ReactivePrincipalCheck(beans, problems).check(method, key, parameters);
-        RequestReader requests = new RequestReader(key, parameters, optional.apply("compare"), problems);
+        RequestReader requests = new RequestReader(
+                key,
+                new RequestParameters(method),
+                optional.apply("compare"),
+                beans.getBean(ReactiveUsers.class),
+                problems);
         StoredResults results = new StoredResults(name, codecOf(name, method, type), problems);
 
         MethodTransactions transactions = new MethodTransactions(beans);

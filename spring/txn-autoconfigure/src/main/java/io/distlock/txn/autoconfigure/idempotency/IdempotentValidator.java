@@ -15,13 +15,14 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.util.ClassUtils;
 
 /** Fails startup if an idempotent method, also one of a lazy bean, cannot work. Thread-safe. */
-final class IdempotentValidator implements BeanPostProcessor, SmartInitializingSingleton, Ordered {
+final class IdempotentValidator
+        implements SmartInstantiationAwareBeanPostProcessor, SmartInitializingSingleton, Ordered {
 
     private final ConfigurableListableBeanFactory beans;
     private final boolean isEnabled;
@@ -51,15 +52,16 @@ final class IdempotentValidator implements BeanPostProcessor, SmartInitializingS
         return bypasses.postProcessBeforeInitialization(bean, name);
     }
 
+    /** A bean in a dependency cycle gets its proxy here. */
+    @Override
+    public Object getEarlyBeanReference(Object bean, String name) {
+        arrangeAdvisors(bean, name);
+        return bean;
+    }
+
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof Advised proxy && proxy.getTargetSource().isStatic()) {
-            Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
-            if (requireInterceptable(type)) {
-                annotatedBeans.put(name, type);
-                moveAdvisorInside(proxy);
-            }
-        }
+        arrangeAdvisors(bean, name);
         return bypasses.postProcessAfterInitialization(bean, name);
     }
 
@@ -77,6 +79,17 @@ final class IdempotentValidator implements BeanPostProcessor, SmartInitializingS
                         "%s of bean '%s'".formatted(method.getName(), bean),
                         owners)));
         bypasses.afterSingletonsInstantiated();
+    }
+
+    private void arrangeAdvisors(Object bean, String name) {
+        if (bean instanceof Advised proxy && proxy.getTargetSource().isStatic()) {
+            Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+            if (requireInterceptable(type)) {
+                annotatedBeans.put(name, type);
+                moveAdvisorInside(proxy);
+                RejectionAdvisor.addTo(proxy);
+            }
+        }
     }
 
     /** Two listeners with one name would each take the other's record for their own. */

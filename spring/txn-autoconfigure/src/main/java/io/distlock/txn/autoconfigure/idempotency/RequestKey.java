@@ -7,12 +7,10 @@ import io.distlock.txn.idempotency.Request;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
 import org.springframework.expression.spel.ast.InlineList;
-import org.springframework.expression.spel.ast.Literal;
 import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.util.ClassUtils;
@@ -45,20 +43,6 @@ final class RequestKey {
     /** Such a bean may run a query, so the key must be evaluated only once, and in the transaction. */
     boolean usesVariableBeans() {
         return key.usesVariableBeans();
-    }
-
-    /** Whether at most one part varies, so that none is left to name the user. */
-    boolean hasSinglePart() {
-        return variableParts(key.root()) <= 1;
-    }
-
-    private static int variableParts(SpelNode node) {
-        if (node instanceof OpPlus || node instanceof InlineList) {
-            return IntStream.range(0, node.getChildCount())
-                    .map(index -> variableParts(node.getChild(index)))
-                    .sum();
-        }
-        return node instanceof Literal ? 0 : 1;
     }
 
     /** Returns the {@linkplain Request#idOf ID} of a call. */

@@ -4,6 +4,7 @@ import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.spring.spel.MethodExpression;
 import io.distlock.txn.idempotency.Request;
+import io.distlock.txn.idempotency.Request.User;
 import io.distlock.txn.tcc.codec.ArgumentSnapshot;
 import java.lang.reflect.Modifier;
 import java.security.Principal;
@@ -12,7 +13,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,12 +26,19 @@ final class RequestReader {
     private final RequestKey key;
     private final RequestParameters parameters;
     private final Optional<MethodExpression> compare;
+    private final ReactiveUsers reactiveUsers;
     private final Problems problems;
 
-    RequestReader(RequestKey key, RequestParameters parameters, Optional<MethodExpression> compare, Problems problems) {
+    RequestReader(
+            RequestKey key,
+            RequestParameters parameters,
+            Optional<MethodExpression> compare,
+            ReactiveUsers reactiveUsers,
+            Problems problems) {
         this.key = key;
         this.parameters = parameters;
         this.compare = compare;
+        this.reactiveUsers = reactiveUsers;
         this.problems = problems;
     }
 
@@ -48,23 +55,27 @@ final class RequestReader {
                         .data()
                         .forEach(index -> data.add(withSubtype(parameters.typeOf(index), all.get(index)))));
 
-        List<String> names = Stream.of(arguments)
+        List<User> users = Stream.of(arguments)
                 .filter(Principal.class::isInstance)
-                .map(argument -> CurrentPrincipal.nameOf((Principal) argument, problems))
-                .filter(Objects::nonNull)
+                .flatMap(argument -> CurrentPrincipal.userOf((Principal) argument, problems).stream())
                 .toList();
-        names.stream().skip(1).forEach(data::add);
-        String principal = names.isEmpty() ? CurrentPrincipal.name(problems).orElse(null) : names.get(0);
-        if (principal == null) {
-            parameters
-                    .users()
-                    .forEach(index -> data.add(all.get(index))); // under WebFlux, the thread has no authentication
+        if (users.isEmpty()) {
+            users = CurrentPrincipal.user(problems).stream().toList();
         }
-        Request request = Request.of(key.service(), key.name(), id, principal, data);
-        if (id != null && Request.hasDefaultField(key.name(), id)) {
-            problems.report(IdempotencyProblem.OBJECT_KEY, key.name());
+        if (!users.isEmpty()) {
+            users.stream().skip(1).map(User::name).forEach(data::add);
+            return Request.of(key.service(), key.name(), id, users.get(0).name(), data)
+                    .by(users);
         }
-        return request;
+
+        // The user of a WebFlux request stays out of the fingerprint, which the last release computes without it.
+        parameters.users().forEach(index -> data.add(all.get(index)));
+        Optional<User> reactive = reactiveUsers.current();
+        if (reactive.isEmpty() && !parameters.hasUser()) {
+            reactiveUsers.checkCallWithoutUser(key.name());
+        }
+        return Request.of(key.service(), key.name(), id, null, data)
+                .by(reactive.stream().toList());
     }
 
     /** Returns a check that reports a change of the arguments after this moment. It takes the result, through which a repeat gets its change. */

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.idempotency;
 import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.jdbc.InnoDbSnapshot;
 import io.distlock.spring.DeferredCommit;
+import io.distlock.txn.autoconfigure.interceptor.HarmlessRejection;
 import io.distlock.txn.idempotency.Request;
 import io.distlock.txn.idempotency.RequestTable;
 import java.sql.Connection;
@@ -15,6 +16,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Records requests on the connection of the current transaction. Thread-safe. */
@@ -50,24 +52,27 @@ final class RequestStore {
     }
 
     /**
-     * Returns the result of an earlier call, or reserves the key.
+     * Returns the result of an earlier call, or reserves the key. A rejected claim leaves nothing in the transaction of a caller. If the
+     * database has rolled that transaction back, as InnoDB does after a deadlock, it is marked.
      *
      * @param waited how long the call has already waited for its turn
      */
-    Optional<String> claim(Request request, Duration waited, boolean isNewTransaction, Runnable onMismatch) {
+    Optional<String> claim(Request request, Duration waited, TransactionStatus status, Runnable onMismatch) {
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw IdempotencyProblem.READ_ONLY_TRANSACTION.rejection(IllegalStateException::new, request.name());
         }
         Duration left = properties.waitTime().minus(waited);
         Duration waitTime = left.compareTo(WAIT_MIN) < 0 ? WAIT_MIN : left;
-        boolean isUnused = isNewTransaction || !TransactionSynchronizationManager.hasResource(dataSource);
+        boolean isUnused = status.isNewTransaction() || !TransactionSynchronizationManager.hasResource(dataSource);
         return inTransaction(table -> {
             // A later lock must be able to tell our insert from a read. A joined connection knows that itself.
             Connection connection = table.connection();
             boolean marks = InnoDbSnapshot.needsMark(connection)
                     && DeferredCommit.joining().isEmpty()
                     && (isUnused || InnoDbSnapshot.isMarked(connection) || !InnoDbSnapshot.hasUsedTable(connection));
-            Optional<String> result = table.claim(request, properties.retention(), waitTime, onMismatch);
+            Step<Optional<String>> claim = same -> same.claim(request, properties.retention(), waitTime, onMismatch);
+            Optional<String> result =
+                    HarmlessRejection.participates(status) ? underSavepoint(claim, table, status) : claim.run(table);
             if (marks && result.isEmpty()) {
                 InnoDbSnapshot.mark(connection);
             }
@@ -88,6 +93,26 @@ final class RequestStore {
             return inTransaction(table -> table.hasLostClaim(request));
         } catch (DataAccessException e) {
             return true;
+        }
+    }
+
+    /** A wait that times out aborts a PostgreSQL transaction, and a rejection can follow the insert of a first row. */
+    private static <T> T underSavepoint(Step<T> step, RequestTable table, TransactionStatus status)
+            throws SQLException {
+        ClaimSavepoint before = ClaimSavepoint.set(table.connection());
+        try {
+            T result = step.run(table);
+            before.release();
+            return result;
+        } catch (RuntimeException rejection) {
+            try {
+                before.rollBack();
+                before.release();
+            } catch (SQLException | RuntimeException lost) {
+                rejection.addSuppressed(lost);
+                status.setRollbackOnly();
+            }
+            throw rejection;
         }
     }
 

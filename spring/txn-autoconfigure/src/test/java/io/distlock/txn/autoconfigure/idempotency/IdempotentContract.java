@@ -43,6 +43,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -65,8 +66,11 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.security.authentication.TestingAuthenticationToken;
+import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.security.core.userdetails.User;
+import org.springframework.security.oauth2.core.ClaimAccessor;
+import org.springframework.security.oauth2.core.DefaultOAuth2AuthenticatedPrincipal;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -295,12 +299,55 @@ abstract class IdempotentContract {
     }
 
     @Test
-    void principalArgumentMayHaveNoName() {
+    void principalWithoutANameIsRejected() {
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);
-            shop.runFor("a", mock(Principal.class));
 
-            assertThat(shop.runFor("a", mock(Principal.class))).isOne();
+            for (Principal user : List.<Principal>of(mock(Principal.class), () -> "", () -> " ")) {
+                assertThatThrownBy(() -> shop.runFor("a", user))
+                        .hasMessageContaining(IdempotencyProblem.UNNAMED_PRINCIPAL.tag());
+            }
+
+            assertThat(shop.runFor("a", () -> "alice")).isOne();
+        });
+    }
+
+    @Test
+    void usersOfTwoIssuersWithOneSubjectDiffer() {
+        Function<String, Map<String, Object>> claims = issuer -> Map.of("sub", "ann", "iss", issuer);
+        Function<String, ClaimAccessor> token = issuer -> () -> claims.apply(issuer);
+        List<Function<String, Authentication>> forms = List.of(
+                issuer -> new TestingAuthenticationToken(
+                        new DefaultOAuth2AuthenticatedPrincipal(claims.apply(issuer), List.of()), ""),
+                issuer -> new TestingAuthenticationToken("ann", token.apply(issuer)));
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            for (Function<String, Authentication> form : forms) {
+                String key = "key-" + shop.runs();
+                SecurityContextHolder.getContext().setAuthentication(form.apply("https://north.example"));
+                Receipt first = shop.place(key, TEA);
+                int number = shop.runFor(key, form.apply("https://north.example"));
+
+                assertThat(shop.place(key, TEA)).isEqualTo(first);
+                assertThat(shop.runFor(key, form.apply("https://north.example")))
+                        .isEqualTo(number);
+                assertThatThrownBy(() -> shop.runFor(key, form.apply("https://south.example")))
+                        .isInstanceOf(IdempotencyKeyReusedException.class);
+                SecurityContextHolder.getContext().setAuthentication(form.apply("https://south.example"));
+                assertThatThrownBy(() -> shop.place(key, TEA)).isInstanceOf(IdempotencyKeyReusedException.class);
+            }
+        });
+    }
+
+    @Test
+    void userWithoutAnIssuerDiffersFromOneWithAnIssuer() {
+        ClaimAccessor token = () -> Map.of("iss", "https://north.example");
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.runFor("a", () -> "ann");
+
+            assertThatThrownBy(() -> shop.runFor("a", new TestingAuthenticationToken("ann", token)))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
         });
     }
 
@@ -371,7 +418,7 @@ abstract class IdempotentContract {
         });
     }
 
-    /** WebFlux resolves the argument, but leaves the security context of the thread empty. */
+    /** A handler can pass its user to a thread without a security context. */
     @Test
     void userArgumentCountsIfTheThreadHasNoPrincipal() {
         runner.run(context -> {
@@ -569,8 +616,12 @@ abstract class IdempotentContract {
     }
 
     @Test
-    void recordsAreWrittenInTheReleasedFormat() {
-        assertThat(writeRequests().form()).isEqualTo(releasedRequests().form());
+    void recordsAreWrittenInTheReleasedFormatWithTheirUser() {
+        List<String> written = writeRequests().form();
+
+        assertThat(written).allMatch(row -> row.contains(",\"user\":"));
+        assertThat(written.stream().map(row -> row.replaceAll(",\"user\":\"[^\"]*\"", "")))
+                .containsExactlyInAnyOrderElementsOf(releasedRequests().form());
     }
 
     private StoredRecords releasedRequests() {

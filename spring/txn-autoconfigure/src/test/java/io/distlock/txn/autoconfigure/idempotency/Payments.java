@@ -17,8 +17,6 @@ class Payments {
 
     record Transfer(Shop.Command command) {}
 
-    record Key(String id, boolean isExpress) {}
-
     public static final class Payment {
 
         public @Nullable Long id;
@@ -91,12 +89,6 @@ class Payments {
         return insert();
     }
 
-    @Idempotent(name = "keyed", key = "#key")
-    @Transactional
-    public int payWithObjectKey(Key key) {
-        return insert();
-    }
-
     @Idempotent(name = "run", key = "#requestId", compare = "#requestId")
     @Transactional
     public int run(String requestId, Callable<?> work) throws Exception {
@@ -124,6 +116,14 @@ class Payments {
 
         record Receipt(int number) {}
 
+        record Key(String id, int shop) {}
+
+        @Idempotent(name = "keyed", key = "#key")
+        @Transactional
+        public int pay(Key key) {
+            return 1;
+        }
+
         @Idempotent(name = "order", key = "#requestId")
         @Transactional
         public Receipt place(String requestId, Order order) {
@@ -136,6 +136,14 @@ class Payments {
         record ExtendedOrder(String item, int discount, boolean isGift, List<String> notes) {}
 
         record ExtendedReceipt(int number, long points) {}
+
+        record ExtendedKey(String id, int shop, boolean isExpress) {}
+
+        @Idempotent(name = "keyed", key = "#key")
+        @Transactional
+        public int pay(ExtendedKey key) {
+            return 2;
+        }
 
         @Idempotent(name = "order", key = "#requestId")
         @Transactional

@@ -39,7 +39,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -212,15 +211,24 @@ class RepeatsIT {
                 }));
     }
 
-    @Test
-    void keyWithAFieldThatMayHaveBeenAddedIsReported(CapturedOutput output) {
-        run(payments -> {
-            payments.payWithObjectKey(new Payments.Key("a", true));
-            assertThat(linesWith(output, IdempotencyProblem.OBJECT_KEY)).isEmpty();
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void fieldsWithDefaultValuesDoNotMakeAnotherKeyInEitherDirection(int shop) {
+        runner.withBean(FirstVersion.class)
+                .run(before -> runner.withBean(SecondVersion.class).run(after -> {
+                    FirstVersion first = before.getBean(FirstVersion.class);
+                    SecondVersion second = after.getBean(SecondVersion.class);
 
-            payments.payWithObjectKey(new Payments.Key("a", false));
-            assertThat(linesWith(output, IdempotencyProblem.OBJECT_KEY)).hasSize(1);
-        });
+                    first.pay(new FirstVersion.Key("a", shop));
+                    second.pay(new SecondVersion.ExtendedKey("b", shop, false));
+
+                    assertThat(second.pay(new SecondVersion.ExtendedKey("a", shop, false)))
+                            .isOne();
+                    assertThat(first.pay(new FirstVersion.Key("b", shop))).isEqualTo(2);
+                    assertThat(second.pay(new SecondVersion.ExtendedKey("a", shop, true)))
+                            .isEqualTo(2);
+                    assertThat(first.pay(new FirstVersion.Key("b", shop + 1))).isOne();
+                }));
     }
 
     @Test
@@ -234,21 +242,12 @@ class RepeatsIT {
 
             signIn(new TestingAuthenticationToken(new LoginUser(1, Instant.EPOCH), ""));
             payments.payWithOptionalKey("b");
-            signIn(new TestingAuthenticationToken("token without a subject", "") {
-                private static final long serialVersionUID = 1L;
-
-                @Override
-                public @Nullable String getName() {
-                    return null;
-                }
-            });
-            payments.payWithOptionalKey("c");
         });
 
         assertThat(linesWith(output, IdempotencyProblem.UNSTABLE_PRINCIPAL))
-                .satisfiesExactly(
-                        line -> assertThat(line).contains("LoginUser is its toString()"),
-                        line -> assertThat(line).contains("has no name"));
+                .singleElement()
+                .asString()
+                .contains("LoginUser is its toString()");
     }
 
     @Test
@@ -371,7 +370,7 @@ class RepeatsIT {
                 RequestTable table = new RequestTable(connection);
                 Request request = Request.of("shop", "pay", ++key, null, List.of());
                 assertThat(table.claim(request, time, time, () -> {})).isEmpty();
-                table.complete(request, "done", time);
+                table.complete(request, "{\"arguments\":[\"done\"]}", time);
             }
 
             third.commit();
@@ -380,7 +379,8 @@ class RepeatsIT {
         }
 
         assertThat(database.jdbc().queryForList("SELECT result FROM distlock_txn_request", String.class))
-                .containsExactly("done", "done", "done");
+                .hasSize(3)
+                .allMatch(result -> result.contains("done"));
     }
 
     @Test
