@@ -3,7 +3,6 @@ package io.distlock.txn.requests
 import io.distlock.devservers.FreePorts
 import io.distlock.devservers.PostgresNode
 import io.distlock.diagnostics.catalog.IdempotencyProblem
-import io.distlock.txn.IdempotencyKeyReusedException
 import io.distlock.txn.Idempotent
 import java.net.URI
 import java.net.http.HttpClient
@@ -34,7 +33,6 @@ import org.springframework.web.bind.annotation.RestController
 import org.springframework.web.reactive.function.server.ServerResponse
 import org.springframework.web.reactive.function.server.awaitBody
 import org.springframework.web.reactive.function.server.bodyValueAndAwait
-import org.springframework.web.reactive.function.server.buildAndAwait
 import org.springframework.web.reactive.function.server.coRouter
 import org.springframework.web.server.WebFilter
 import reactor.core.publisher.Hooks
@@ -73,7 +71,7 @@ class ReactiveUsersIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = ["/blocking", "/suspending", "/dispatched", "/routed"])
+    @ValueSource(strings = ["/blocking", "/suspending", "/dispatched"])
     fun onlyTheSameUserGetsTheResult(path: String) {
         val first = post(path, "ann")
 
@@ -83,9 +81,11 @@ class ReactiveUsersIT {
         assertThat(post(path, "ann").body()).isEqualTo(first.body())
     }
 
-    @Test
-    fun coroutineOfAnotherScopeIsRejected() {
-        assertThat(post("/detached", "ann").body()).contains(IdempotencyProblem.UNKNOWN_USER.tag())
+    /** Spring propagates the context to the coroutines of annotated handlers only. */
+    @ParameterizedTest
+    @ValueSource(strings = ["/detached", "/routed"])
+    fun coroutineWithoutTheContextIsRejected(path: String) {
+        assertThat(post(path, "ann").body()).contains(IdempotencyProblem.UNKNOWN_USER.tag())
     }
 
     @Test
@@ -144,8 +144,8 @@ class ReactiveUsersIT {
                 val id = request.awaitBody<String>()
                 try {
                     ServerResponse.ok().bodyValueAndAwait(withContext(Dispatchers.IO) { invoices.issue(id) })
-                } catch (_: IdempotencyKeyReusedException) {
-                    ServerResponse.status(422).buildAndAwait()
+                } catch (failure: IllegalArgumentException) {
+                    ServerResponse.status(500).bodyValueAndAwait(failure.message.orEmpty())
                 }
             }
         }
