@@ -11,4 +11,3 @@ distlock.txn:
   services: wallets
   xa.enabled: false
   http.enabled: false
-  messages.ordered: true

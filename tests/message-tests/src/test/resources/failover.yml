@@ -24,7 +24,6 @@ distlock:
     secret: a-secret-of-these-tests-and-nothing-else
     messages:
       enabled: true
-      ordered: true
       retry-interval: 2s
     # The remaining settings change only how long the services wait.
     timeout: 1m

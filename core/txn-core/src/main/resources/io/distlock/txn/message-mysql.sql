@@ -1,4 +1,4 @@
--- Undelivered messages with distlock.txn.messages.ordered=true, in the database of distlock_txn_branch. On MySQL and MariaDB.
+-- Undelivered messages, in the database of distlock_txn_branch. On MySQL and MariaDB.
 CREATE TABLE IF NOT EXISTS distlock_txn_message (
   id BIGINT NOT NULL AUTO_INCREMENT PRIMARY KEY,
   lane BIGINT NOT NULL,

@@ -65,7 +65,8 @@ record Service(ConfigurableApplicationContext context) {
                 .pollInterval(Duration.ofMillis(5))
                 .untilAsserted(() -> assertThat(
                                 jdbc().queryForList(
-                                                "SELECT participant, state FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')"))
+                                                "SELECT participant, state FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')"
+ + " UNION ALL SELECT participant, 'SENDING' FROM distlock_txn_message"))
                         .isEmpty());
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.benchmarks;
 
+import io.distlock.benchmarks.aged.MessageDelay;
 import io.distlock.benchmarks.aged.Aged;
 import io.distlock.benchmarks.faults.Faults;
 import io.distlock.benchmarks.lock.DatabaseLocks;
@@ -88,6 +89,7 @@ public final class Benchmarks {
         subjects.put("aged", new Aged(arguments.databases()));
         subjects.put("waiting", new Waiting());
         subjects.put("messages", new Messages(arguments.drainedMessages()));
+        subjects.put("message-delay", new MessageDelay());
         subjects.put("rocketmq", new RocketMessages());
         subjects.put("process", new ProcessCosts());
         subjects.put("start", new Starts());

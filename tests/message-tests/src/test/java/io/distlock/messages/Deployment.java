@@ -70,7 +70,7 @@ final class Deployment implements AutoCloseable {
                                 .query()
                                 .listOfRows())
                         .isEmpty();
-                assertThat(hasOrderedMessages(database(service))).isFalse();
+                assertThat(database(service).sql("SELECT id FROM distlock_txn_message").query().listOfRows()).isEmpty();
             }
             assertThat(server.preparedTransactions()).isZero();
         });
@@ -81,14 +81,6 @@ final class Deployment implements AutoCloseable {
         server.close();
     }
 
-    private static boolean hasOrderedMessages(JdbcClient database) {
-        return database.sql("SELECT to_regclass('distlock_txn_message') IS NOT NULL")
-                        .query(Boolean.class)
-                        .single()
-                && database.sql("SELECT EXISTS (SELECT 1 FROM distlock_txn_message)")
-                        .query(Boolean.class)
-                        .single();
-    }
 
     private int port(String service) {
         return service.equals(ORDER) ? firstPort : firstPort + 1;

@@ -63,9 +63,6 @@ class KafkaMessagesIT extends MessagesContract<TestKafka> {
                     .all()
                     .get();
         }
-        order.close();
-        order = Shop.start(deployment.arguments(
-                Deployment.ORDER, broker.arguments(broker.port()), "--distlock.txn.messages.ordered=true"));
         try {
             List<String> healthy =
                     IntStream.range(0, 40).mapToObj(i -> "healthy-" + i).toList();

@@ -19,11 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Unordered messages to a topic on two brokers, of which one has stopped. */
+/** Messages to a topic on two brokers, of which one has stopped. */
 class KafkaPartitionOutageIT {
 
-    /** With one delivery every 2 s, these would outlast the test. */
-    private static final long BACKLOG = TestTimeout.SECONDS;
+    private static final long BACKLOG = 200;
 
     @Test
     void healthyPartitionDoesNotWaitForTheBacklogOfADeadOne() throws Exception {
@@ -68,7 +67,7 @@ class KafkaPartitionOutageIT {
     private static long undelivered(Deployment deployment) {
         return deployment
                 .database(Deployment.ORDER)
-                .sql("SELECT count(*) FROM distlock_txn_branch WHERE state = 'SENDING'")
+                .sql("SELECT count(*) FROM distlock_txn_message")
                 .query(Long.class)
                 .single();
     }

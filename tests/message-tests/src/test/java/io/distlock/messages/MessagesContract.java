@@ -176,15 +176,15 @@ abstract class MessagesContract<B extends TestBroker> {
         JdbcClient consumed = deployment.database(Deployment.WAREHOUSE);
         consumed.sql("CREATE TABLE shipment (order_id TEXT)").update();
         JdbcClient stored = deployment.database(Deployment.ORDER);
-        stored.sql("CREATE TABLE sent AS SELECT * FROM distlock_txn_branch LIMIT 0")
+        stored.sql("CREATE TABLE sent AS SELECT * FROM distlock_txn_message LIMIT 0")
                 .update();
-        stored.sql("CREATE RULE keep AS ON DELETE TO distlock_txn_branch DO ALSO INSERT INTO sent SELECT OLD.*")
+        stored.sql("CREATE RULE keep AS ON DELETE TO distlock_txn_message DO ALSO INSERT INTO sent SELECT OLD.*")
                 .update();
         place(new Shop.Order("orders", List.of("first"), List.of(), false));
         deployment.awaitQuiet();
-        stored.sql("DROP RULE keep ON distlock_txn_branch").update();
+        stored.sql("DROP RULE keep ON distlock_txn_message").update();
 
-        int restored = stored.sql("INSERT INTO distlock_txn_branch SELECT * FROM sent WHERE state = 'SENDING'")
+        int restored = stored.sql("INSERT INTO distlock_txn_message SELECT * FROM sent ")
                 .update();
         deployment.awaitQuiet();
         place(new Shop.Order("orders", List.of("second"), List.of(), false));

@@ -87,8 +87,7 @@ class MessagesInProductionIT {
                         "spring.kafka.bootstrap-servers=127.0.0.1:" + broker.port(),
                         "spring.kafka.consumer.auto-offset-reset=earliest",
                         "distlock.txn.idempotency.enabled=true",
-                        "distlock.txn.messages.enabled=true",
-                        "distlock.txn.messages.ordered=true");
+                        "distlock.txn.messages.enabled=true");
     }
 
     record Order(String sku) {}

@@ -1,5 +1,8 @@
 package io.distlock.messages;
 
+import org.springframework.amqp.core.CustomExchange;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -86,17 +89,20 @@ class RabbitMessagesIT extends MessagesContract<TestRabbit> {
                 .contains("first", "second"));
     }
 
-    /** An exchange without bindings stands in for the delayed message plugin: both return a mandatory message, and then confirm it. */
-    @Test
-    void returnOfADelayedMessageIsNoFailure() {
-        broker.admin().declareExchange(new FanoutExchange("later"));
-        RabbitMessage message = RabbitMessage.of("later", "close", "unpaid");
+    @ParameterizedTest
+    @ValueSource(strings = {"direct", "fanout", "topic"})
+    void delayedMessageForAnOrdinaryExchangeIsRetriedUntilAQueueIsBound(String type) {
+        String name = "later-" + type;
+        CustomExchange exchange = new CustomExchange(name, type);
+        broker.admin().declareExchange(exchange);
 
-        send(message.withHeader("x-delay", 500));
-        send(message.withHeader("x-delay", "500"));
-        send(message.withHeader("x-delay", 500L));
+        send(RabbitMessage.of(name, "close", "unpaid").withHeader("x-delay", 500));
 
+        awaitUndelivered(name);
+        broker.declare(name);
+        broker.admin().declareBinding(BindingBuilder.bind(new Queue(name)).to(exchange).with("close").noargs());
         deployment.awaitQuiet();
+        assertThat(broker.received(name)).extracting(TestBroker.Received::body).containsOnly("unpaid");
     }
 
     @Test

@@ -63,7 +63,7 @@ class RocketMessagesIT extends MessagesContract<TestRocket> {
     @Test
     void namespaceOfTheProducerApplies() {
         broker.declare("staging%namespaced");
-        restartOrder("--rocketmq.producer.namespace=staging", "--distlock.txn.messages.ordered=true");
+        restartOrder("--rocketmq.producer.namespace=staging");
         try {
             send(RocketMessage.of("namespaced", "keyed").withKey("k"));
             send(RocketMessage.of("namespaced", "plain"));

@@ -260,7 +260,7 @@ class RocketOrderIT {
     private ConfigurableApplicationContext start(String service, Class<?>... more) {
         ConfigurableApplicationContext context = Shop.start(
                 deployment.arguments(
-                        service, TestRocket.argumentsOf(nameServer.port()), "--distlock.txn.messages.ordered=true"),
+                        service, TestRocket.argumentsOf(nameServer.port())),
                 more);
         started.add(context);
         if (started.size() == 1) { // creates the tables that awaitQuiet() reads

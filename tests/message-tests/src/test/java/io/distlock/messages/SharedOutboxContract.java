@@ -1,5 +1,7 @@
 package io.distlock.messages;
 
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,13 +24,13 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** One instance stores messages without ever delivering one, and an instance with another broker address delivers them. */
+/** One instance stores messages without ever delivering one, and an instance with another broker address finds them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(OutputCaptureExtension.class)
 abstract class SharedOutboxContract {
 
-    private TestBroker first;
-    private TestBroker second;
+    TestBroker first;
+TestBroker second;
     private Deployment deployment;
 
     abstract TestBroker startBroker(String cluster);
@@ -47,60 +49,60 @@ abstract class SharedOutboxContract {
         first.close();
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, true", "false, true", "true, false"})
-    void onlyAnotherClusterIsReported(boolean isOrdered, boolean isOther, CapturedOutput output) {
-        String destination = "shared-%s-%s".formatted(isOrdered, isOther);
-        TestBroker target = isOther ? second : first;
-        target.declare(destination);
-        List<String> sent = store(destination, isOrdered);
+    @Test
+    void anotherAddressOfTheSameClusterDelivers(CapturedOutput output) {
+        int earlier = output.getAll().length();
+first.declare("same");
+        List<String> sent = store("same");
 
-        ConfigurableApplicationContext delivering =
-                instance(target.arguments(target.network().port()), isOrdered);
-        try {
-            await().atMost(TestTimeout.LIMIT)
-                    .until(() -> storedRows(isOrdered).noneMatch(row -> row.contains(destination)));
-        } finally {
-            delivering.close();
-        }
+        deliverThrough(first);
 
-        assertThat(target.received(destination))
-                .extracting(TestBroker.Received::id)
-                .containsAll(sent);
-        assertThat(output.getAll()
-                        .lines()
-                        .filter(line -> line.contains(MessageProblem.OTHER_CLUSTER.tag())
-                                && sent.stream().anyMatch(line::contains)))
-                .hasSize(isOther ? 1 : 0);
+        assertThat(first.received("same")).extracting(TestBroker.Received::id).containsAll(sent);
+        assertThat(output.getAll().substring(earlier)).doesNotContain("was stored for");
         assertThat(output).as("the defaults of Spring Boot skip nothing").doesNotContain("withTemplate()");
     }
 
-    /** Sends until a message names its cluster, and then once more. */
-    private List<String> store(String destination, boolean isOrdered) {
+    /** Runs an instance until it has delivered all messages. */
+    void deliverThrough(TestBroker broker, String... settings) {
+        runUntil(() -> storedRows().findAny().isEmpty(), broker, settings);
+    }
+
+    void runUntil(Callable<Boolean> condition, TestBroker broker, String... settings) {
+        ConfigurableApplicationContext delivering = instance(broker.arguments(broker.network().port()), settings);
+        try {
+            await().atMost(TestTimeout.LIMIT).until(condition);
+        } finally {
+            delivering.close();
+        }
+    }
+
+    /** Sends until a message names its cluster, and keeps only that one and another. */
+List<String> store(String destination) {
         List<String> sent = new ArrayList<>();
-        try (ConfigurableApplicationContext context = instance(first.arguments(first.port()), isOrdered)) {
+        try (ConfigurableApplicationContext context = instance(first.arguments(first.port()))) {
             context.getBean("transactionalMessagesOutbox", SmartLifecycle.class).stop();
             Runnable send = () -> context.getBean(TransactionTemplate.class)
                     .executeWithoutResult(status -> sent.add(context.getBean(TransactionalMessages.class)
                             .send(Shop.message(context.getEnvironment(), destination, "body"))));
             await().atMost(TestTimeout.LIMIT).pollInSameThread().until(() -> {
-                send.run();
-                return storedRows(isOrdered).anyMatch(row -> row.contains("\"cluster\":"));
+                sent.clear();
+deployment.database(Deployment.ORDER).sql("DELETE FROM distlock_txn_message").update();
+send.run();
+return storedRows().anyMatch(row -> row.contains("\"cluster\":"));
             });
             send.run();
         }
         return sent;
     }
 
-    private Stream<String> storedRows(boolean isOrdered) {
+    Stream<String> storedRows() {
         JdbcClient database = deployment.database(Deployment.ORDER);
-        String table = isOrdered ? "distlock_txn_message" : "distlock_txn_branch";
-        return database.sql("SELECT * FROM " + table).query().listOfRows().stream()
+        return database.sql("SELECT * FROM distlock_txn_message").query().listOfRows().stream()
                 .map(Object::toString);
     }
 
-    private ConfigurableApplicationContext instance(List<String> broker, boolean isOrdered) {
+    private ConfigurableApplicationContext instance(List<String> broker, String... settings) {
         return Shop.start(
-                deployment.arguments(Deployment.ORDER, broker, "--distlock.txn.messages.ordered=" + isOrdered));
+                deployment.arguments(Deployment.ORDER, broker, settings));
     }
 }

@@ -2,6 +2,7 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -29,28 +30,51 @@ public enum MessageProblem implements Problem {
                     + " Declare a KafkaTemplate bean with its own serializers, and name it with withTemplate()"),
 
     /**
-     * A transaction sends many unordered messages where distlock cannot collect them until the commit. Each one rewrites all earlier ones,
-     * which floods the database's log.
+     * A message is sent after its transaction has ended, as from an after-commit listener. It is stored by itself, so a crash or a database
+     * failure before that loses it.
      */
-    REWRITTEN(
+    SENT_AFTER_TRANSACTION(
             NEVER_REJECTED,
-            "A transaction sends many messages from JPA callbacks, inside another manager's transaction, or under a manager that is not a"
-                    + " bean. Each one rewrites all earlier ones, which floods the database's log.",
-            "Send them from a @Transactional method of a manager bean, or set distlock.txn.messages.ordered=true once all instances are"
-                    + " upgraded and its tables exist"),
-
-    /** Instances with the same name and database are connected to different brokers. They deliver each other's messages to the wrong one. */
-    OTHER_CLUSTER(
-            NEVER_REJECTED,
-            "Message %s of template '%s' was stored for %s '%s', but this instance has delivered it to '%s'. Instances with the same"
-                    + " spring.application.name and database deliver each other's messages.",
-            "Unless you are migrating the broker, connect them to the same one, or give them different names or databases.%s"),
+            "A message was sent after its transaction had ended, as from a @TransactionalEventListener. It is stored by itself, so a crash"
+                    + " before that loses it.",
+            "Send it from the transactional method or a plain @EventListener: the message waits for the commit by itself"),
 
     /**
-     * A template has a subclass, post-processor or expression of its own. Transactional messages are not sent through the template, so they
-     * skip that logic.
+     * A message was stored for another Kafka cluster or RabbitMQ virtual host than this instance has. Delivering it here would withhold it from
+     * its consumers, so it stays in the database, and later messages of its key wait.
+     */
+    OTHER_CLUSTER(
+            REJECTED,
+            "Message %s of template '%s' was stored for %s '%s', but this instance is connected to '%s'. Instances with the same"
+                    + " spring.application.name and database deliver each other's messages.",
+            "Connect them to the same broker, or give them different names or databases. Accept this problem while you migrate to another"
+                    + " broker"),
+
+    /**
+     * A message was delivered to a RabbitMQ cluster with another name than that of the instance that stored it. Unless these are nodes of one
+     * cluster, its consumers do not receive it.
+     */
+    OTHER_CLUSTER_NAME(
+            NEVER_REJECTED,
+            "Message %s of template '%s' was stored for %s '%s', but this instance delivers it to '%s'. Instances with the same"
+                    + " spring.application.name and database deliver each other's messages.",
+            "If these are nodes of one cluster, set its cluster_name. Otherwise, unless you are migrating the broker, connect the instances"
+                    + " to the same one, or give them different names or databases"),
+
+    /**
+     * A subclass of a template or its producer factory overrides a method that sends or converts messages. Transactional messages are not sent
+     * through the template, so they would skip that logic.
      */
     CUSTOMIZATION_SKIPPED(
+            REJECTED,
+            "Transactional messages take their settings from template '%s', but are not sent through it, so they skip %s.",
+            "If they need that logic, move it to %s. Otherwise, name a template without it with withTemplate()"),
+
+    /**
+     * A Kafka producer factory has post processors, as for tracing, or a RabbitMQ template has a {@code userIdExpression}. Transactional
+     * messages skip them.
+     */
+    SETTING_SKIPPED(
             WARN,
             "Transactional messages take their settings from template '%s', but are not sent through it, so they skip %s.",
             "If they need that logic, move it to %s. Otherwise, name a template without it with withTemplate()"),
@@ -61,8 +85,8 @@ public enum MessageProblem implements Problem {
      */
     ORDER_NOT_KEPT(
             WARN,
-            "distlock.txn.messages.ordered is true, but the messages of %s '%s' can lose their order, because %s %s.",
-            "Remove that setting, or name a template without it with withTemplate()"),
+            "The messages of %s '%s' can lose their order, because %s %s.",
+            "Remove that setting, name a template without it with withTemplate(), or set distlock.txn.messages.ordered=false"),
 
     /**
      * A RocketMQ producer has a {@code SendMessageHook} of the application. It runs when the message is delivered, on another thread and
@@ -83,14 +107,15 @@ public enum MessageProblem implements Problem {
     INVALID_PROPERTY(ALWAYS_REJECTED, "Property '%s' of the RocketMQ message %s", ""),
 
     /**
-     * RabbitMQ returned a message with an {@code x-delay} header as unroutable, as a delayed exchange does for every message. It counts as
-     * delivered, and is lost if the exchange is not a delayed one.
+     * RabbitMQ returned a message with an {@code x-delay} header as unroutable, as a delayed exchange does for every message, and did not
+     * show the type of the exchange. The message counts as delivered, and is lost if the exchange is not a delayed one.
      */
     DELAYED_UNROUTABLE(
             NEVER_REJECTED,
-            "Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable. Such messages count as"
-                    + " delivered, because a delayed exchange returns all of them.",
-            "If it is one, send them with withMandatory(false). Otherwise they are lost: bind a queue, or remove the header"),
+            "Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable, and the broker does not show"
+                    + " its type. Such messages count as delivered, because a delayed exchange returns all of them.",
+            "Grant the user the configure permission on the exchange, so that its type can be checked. If it is a delayed one, you can"
+                    + " send with withMandatory(false) instead"),
 
     /**
      * An ordered message is sent under a transaction manager that is not a bean. Its place in the order is fixed when it is sent, and not at

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Moves messages of the unordered format to the front of their lanes. Their keys are unknown until then, so all later messages wait for this.
- * It also releases the held messages of a branch that an instance without the ordered format has committed.
+ * Moves messages of format 1 to the front of their lanes. Their keys are unknown until then, so all later messages wait for this.
+ * It also releases the held messages of a branch that an instance that knows only format 1 has committed.
  * Confined to the relay's thread.
  */
 final class BranchMover implements MessageSource {
 
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
-    /** How long an instance without the property gets to deliver a row that it has committed. */
+    /** How long an instance that writes format 1 gets to deliver a row that it has committed. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final int PAGE_SIZE = 500;
@@ -65,7 +65,7 @@ final class BranchMover implements MessageSource {
         for (OutboxTable.Entry entry : page) {
             try {
                 boolean isAbandoned =
-                        isOrdered(entry) || MessageLines.head(entry.content()).attempts() > 0;
+                        isAttached(entry) || MessageLines.head(entry.content()).attempts() > 0;
                 if (length < PAGE_LENGTH_MAX && (isAbandoned || entry.age().compareTo(patience) >= 0)) {
                     due.add(entry.branch());
                     length += entry.length();
@@ -81,13 +81,13 @@ final class BranchMover implements MessageSource {
         Map<OutboxTable.Entry, List<StoredMessage>> readable = new LinkedHashMap<>();
         for (OutboxTable.Entry entry : branches.find(due).values()) {
             try {
-                readable.put(entry, isOrdered(entry) ? List.of() : MessageLines.messages(entry.content()));
+                readable.put(entry, isAttached(entry) ? List.of() : MessageLines.messages(entry.content()));
             } catch (IllegalStateException e) {
                 warn(entry, e);
             }
         }
         branches.handOver(readable.keySet(), (connection, entry) -> {
-            if (isOrdered(entry)) {
+            if (isAttached(entry)) {
                 var unused = messages.release(connection, entry.branch());
             } else {
                 messages.insertBackdated(
@@ -97,8 +97,8 @@ final class BranchMover implements MessageSource {
         return !readable.isEmpty();
     }
 
-    private static boolean isOrdered(OutboxTable.Entry entry) {
-        return entry.content().equals(MessageLines.ORDERED);
+    private static boolean isAttached(OutboxTable.Entry entry) {
+        return entry.content().equals(MessageLines.ATTACHED);
     }
 
     private void warn(OutboxTable.Entry entry, IllegalStateException failure) {

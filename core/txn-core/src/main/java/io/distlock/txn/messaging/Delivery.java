@@ -11,15 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isRetry whether the first message has failed before, so that nothing is sent behind it until it is acknowledged
  * @param isPermitted asked before each message, on any thread
- * @param onAcknowledged called on the relay's thread for each message that the broker has accepted
  * @param onEnd called once, on the relay's thread, when none of the messages is in flight any more
  */
-record Delivery(
-        List<StoredMessage> messages,
-        boolean isRetry,
-        BooleanSupplier isPermitted,
-        Runnable onAcknowledged,
-        Consumer<Result> onEnd) {
+record Delivery(List<StoredMessage> messages, boolean isRetry, BooleanSupplier isPermitted, Consumer<Result> onEnd) {
 
     /**
      * How far a delivery got.

@@ -2,15 +2,11 @@ package io.distlock.txn.messaging;
 
 import io.distlock.diagnostics.Printable;
 import io.distlock.txn.messaging.MessageSender.Publication;
-import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -19,43 +15,31 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of deliveries with as many in flight as their order allows. A message waits for the previous one of its delivery, and
- * for the previous one of its key, unless it can {@linkplain Publication#follow follow} that one. A message that waits for
- * another key reserves its place in its own key only briefly, so that a failing destination does not delay other deliveries. Confined to
- * the relay's thread.
+ * Sends the messages of each delivery in order. A message waits for the previous one, unless it has the same key and can {@linkplain
+ * Publication#follow follow} that one. Deliveries do not wait for each other. Confined to the relay's thread.
  */
 final class Dispatcher {
 
     /** Keeps an unresponsive destination from occupying all threads of a sender that blocks. */
     private static final int THREADS_PER_DESTINATION = 32;
 
-    private static final Duration RESERVATION = Duration.ofSeconds(1);
-    private static final Duration RESERVATION_CHECK_INTERVAL = Duration.ofMillis(100);
-    private static final Comparator<Entry> ORDER =
-            Comparator.comparingLong((Entry entry) -> entry.progress().number).thenComparingInt(Entry::index);
-
     private final String instance;
-    private final LongSupplier nanoTime;
     private final MessageSender sender;
     private final Executor threads;
     private final Runnable wake;
     private final RelayWarnings warnings;
-    private final Map<String, Key> keys = new HashMap<>();
     private final Map<String, BlockingSends> blocking = new HashMap<>();
-    private final Queue<Key> changed = new ArrayDeque<>();
-
-    /** The keys that wait for a reservation. */
-    private final Set<Key> reserved = new LinkedHashSet<>();
 
     /** Filled by the threads of the senders. Each message in flight adds at most two. */
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
 
-    private long deliveries;
-    private long checkedNanos;
+    /** The deliveries with a result that has not been acted on. */
+    private final Set<Progress> changed = new LinkedHashSet<>();
+
+    private int unfinished;
 
     /**
      * Creates a dispatcher without deliveries.
@@ -63,130 +47,80 @@ final class Dispatcher {
      * @param instance names this process in errors
      * @param wake makes the relay's thread call {@link #run}
      */
-    Dispatcher(
-            String instance,
-            MessageSender sender,
-            Executor threads,
-            Runnable wake,
-            RelayWarnings warnings,
-            LongSupplier nanoTime) {
+    Dispatcher(String instance, MessageSender sender, Executor threads, Runnable wake, RelayWarnings warnings) {
         this.instance = instance;
         this.sender = sender;
         this.threads = threads;
         this.wake = wake;
         this.warnings = warnings;
-        this.nanoTime = nanoTime;
-        this.checkedNanos = nanoTime.getAsLong();
     }
 
-    /** Queues a delivery of at least one message behind the earlier ones of its keys, and starts what can start. */
+    /** Starts a delivery of at least one message. */
     void add(Delivery delivery) {
-        long reservedUntil = nanoTime.getAsLong() + (delivery.isRetry() ? 0 : RESERVATION.toNanos());
-        Progress progress = new Progress(delivery, ++deliveries, reservedUntil);
-        for (int i = 0; i < progress.keys.length; i++) {
-            enqueue(progress, i);
-        }
-        changed.add(progress.keys[0]);
-        advanceChanged();
+        unfinished++;
+        advance(new Progress(delivery));
     }
 
-    /** Processes the results that have arrived, and the reservations that have expired. */
+    /** Processes the results that have arrived. */
     void run() {
         for (Runnable event = events.poll(); event != null; event = events.poll()) {
             event.run();
         }
-        long now = nanoTime.getAsLong();
-        if (now - checkedNanos >= RESERVATION_CHECK_INTERVAL.toNanos()) {
-            checkedNanos = now;
-            changed.addAll(reserved);
-            reserved.clear();
-        }
-        advanceChanged();
+        changed.forEach(this::advance);
+        changed.clear();
     }
 
     boolean isIdle() {
-        return keys.isEmpty();
+        return unfinished == 0;
     }
 
-    private void enqueue(Progress progress, int index) {
-        Key key = keys.computeIfAbsent(progress.delivery.messages().get(index).sequence(), Key::new);
-        progress.keys[index] = key;
-        progress.isQueued[index] = true;
-        key.waiting.add(new Entry(progress, index));
-    }
-
-    /** Considers the next message of a delivery. If it has given up its reservation, it goes before later deliveries again. */
-    private void offerNext(Progress progress) {
-        if (!progress.isStopped && progress.started < progress.keys.length) {
-            if (!progress.isQueued[progress.started]) {
-                enqueue(progress, progress.started);
-            }
-            changed.add(progress.keys[progress.started]);
+    /** Starts the messages that need not wait, or ends the delivery. */
+    private void advance(Progress progress) {
+        boolean hasStarted = true;
+        while (hasStarted
+                && !progress.isStopped
+                && progress.started < progress.delivery.messages().size()) {
+            progress.isStopped = !progress.delivery.isPermitted().getAsBoolean();
+            hasStarted = !progress.isStopped && start(new Entry(progress, progress.started));
         }
-    }
-
-    private void advanceChanged() {
-        for (Key key = changed.poll(); key != null; key = changed.poll()) {
-            while (!key.waiting.isEmpty() && advance(key, key.waiting.element())) {
-                key.waiting.remove();
-            }
-            if (key.waiting.isEmpty() && key.inFlight == 0) {
-                keys.remove(key.name, key);
-            }
+        if (progress.inFlight == 0) {
+            unfinished--;
+            progress.delivery
+                    .onEnd()
+                    .accept(new Delivery.Result(
+                            Math.min(progress.started, progress.firstFailed),
+                            progress.error,
+                            progress.isRejected,
+                            progress.mayArriveLater));
         }
     }
 
-    /** Starts, drops or sets aside the first message of a key; false if it has to wait. */
-    private boolean advance(Key key, Entry entry) {
-        Progress progress = entry.progress();
-        if (progress.isStopped) {
-            return true;
-        }
-        if (entry.index() != progress.started
-                || (progress.inFlight > 0 && !progress.keys[entry.index() - 1].equals(key))) {
-            if (nanoTime.getAsLong() - progress.reservedUntilNanos < 0) {
-                reserved.add(key);
-                return false;
-            }
-            progress.isQueued[entry.index()] = false;
-            return true;
-        }
-        if (!progress.delivery.isPermitted().getAsBoolean()) {
-            stop(progress);
-            endIfDone(progress);
-            return true;
-        }
-        Publication publication = publish(key, entry).orElse(null);
+    /** Returns false if the message has to wait. */
+    private boolean start(Entry entry) {
+        Publication publication = publish(entry).orElse(null);
         if (publication == null) {
             return false;
         }
-        key.last = progress.delivery.isRetry() && entry.index() == 0 ? null : publication;
-        key.lastDelivery = progress.number;
-        key.inFlight++;
+        Progress progress = entry.progress();
+        progress.last = progress.delivery.isRetry() && entry.index() == 0 ? null : publication;
         progress.inFlight++;
         progress.started++;
-        if (progress.started < progress.keys.length && progress.keys[progress.started].name.equals(key.name)) {
-            offerNext(progress);
-        }
         var unused =
                 publication.result().whenComplete((nothing, failure) -> post(() -> ended(entry, publication, failure)));
         return true;
     }
 
-    private Optional<Publication> publish(Key key, Entry entry) {
+    private Optional<Publication> publish(Entry entry) {
+        Progress progress = entry.progress();
         try {
-            if (key.inFlight == 0) {
+            if (progress.inFlight == 0) {
                 return sender.start(entry.message()).or(() -> Optional.of(sendOnThread(entry)));
             }
-            Publication last = key.last;
-            if (last == null) {
-                return Optional.empty();
-            }
-            if (key.lastDelivery == entry.progress().number) {
-                return last.follow(entry.message());
-            }
-            // Another delivery overtakes a failed one in any case, but a message must not overtake its own predecessor.
-            return entry.progress().inFlight == 0 ? last.queueBehind(entry.message()) : Optional.empty();
+            StoredMessage previous = progress.delivery.messages().get(entry.index() - 1);
+            return progress.last != null
+                            && previous.sequence().equals(entry.message().sequence())
+                    ? progress.last.follow(entry.message())
+                    : Optional.empty();
         } catch (RuntimeException | LinkageError e) {
             return Optional.of(() -> CompletableFuture.failedFuture(e));
         }
@@ -194,25 +128,19 @@ final class Dispatcher {
 
     private void ended(Entry entry, Publication publication, @Nullable Throwable failure) {
         Progress progress = entry.progress();
-        Key key = progress.keys[entry.index()];
-        key.inFlight--;
         progress.inFlight--;
-        changed.add(key);
+        changed.add(progress);
         if (failure != null) {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             progress.mayArriveLater |= publication.mayArriveLater() && !sender.isRejection(cause);
             failed(entry, cause);
-        } else {
-            progress.delivery.onAcknowledged().run();
-            offerNext(progress);
         }
-        endIfDone(progress);
     }
 
     private void failed(Entry entry, Throwable failure) {
         Progress progress = entry.progress();
-        stop(progress);
+        progress.isStopped = true;
         if (entry.index() > progress.firstFailed) {
             return;
         }
@@ -226,25 +154,6 @@ final class Dispatcher {
                     "Message %s for '%s' has committed but is not delivered; it is retried, and listed by the endpoint 'transactions'"
                             .formatted(message.id(), Printable.of(message.address())),
                     failure);
-        }
-    }
-
-    private void stop(Progress progress) {
-        if (!progress.isStopped) {
-            progress.isStopped = true;
-            changed.addAll(List.of(progress.keys).subList(progress.started, progress.keys.length));
-        }
-    }
-
-    private static void endIfDone(Progress progress) {
-        if (progress.inFlight == 0 && (progress.isStopped || progress.started == progress.keys.length)) {
-            progress.delivery
-                    .onEnd()
-                    .accept(new Delivery.Result(
-                            Math.min(progress.started, progress.firstFailed),
-                            progress.error,
-                            progress.isRejected,
-                            progress.mayArriveLater));
         }
     }
 
@@ -293,13 +202,6 @@ final class Dispatcher {
     private static final class Progress {
 
         private final Delivery delivery;
-        private final long number;
-        private final long reservedUntilNanos;
-        private final Key[] keys;
-
-        /** False for a message that has given up its reservation. */
-        private final boolean[] isQueued;
-
         private int started;
         private int inFlight;
         private int firstFailed = Integer.MAX_VALUE;
@@ -308,27 +210,11 @@ final class Dispatcher {
         private boolean mayArriveLater;
         private boolean isStopped;
 
-        Progress(Delivery delivery, long number, long reservedUntilNanos) {
-            this.delivery = delivery;
-            this.number = number;
-            this.reservedUntilNanos = reservedUntilNanos;
-            this.keys = new Key[delivery.messages().size()];
-            this.isQueued = new boolean[delivery.messages().size()];
-        }
-    }
-
-    private static final class Key {
-
-        private final String name;
-        private final Queue<Entry> waiting = new PriorityQueue<>(1, ORDER);
-        private int inFlight;
-        private long lastDelivery;
-
         /** The latest publication, if others may follow it. */
         private @Nullable Publication last;
 
-        Key(String name) {
-            this.name = name;
+        Progress(Delivery delivery) {
+            this.delivery = delivery;
         }
     }
 

@@ -26,10 +26,13 @@ final class Lane {
 
     private Lane() {}
 
-    /** Messages without a key share a lane with those of the same call. */
-    static long of(BranchId branch, StoredMessage message) {
+    /** Messages without a key share a lane only with those of the same call. So do those of one key, unless they are ordered. */
+    static long of(BranchId branch, StoredMessage message, boolean isOrdered) {
         String destination = branch.participant() + "/" + message.target();
-        String key = message.key().map(text -> "key/" + text).orElseGet(() -> "branch/" + branch);
+        String call = "branch/" + branch;
+        String key = message.key()
+                .map(text -> (isOrdered ? "" : call + "/") + "key/" + text)
+                .orElse(call);
         return destinationBits(destination) | (hash(destination + "/" + key) & KEY_BITS);
     }
 

@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the ordered format.
+ * Delivers the rows of the {@link MessageTable}.
  *
  * <p>A transaction's rows get their ids while it still holds its locks, so a message that must follow another has a higher id, and is never
  * visible without it. Ids do not become visible in order, however, so no position is remembered: the owner of a lane reads it from its
@@ -45,10 +45,8 @@ final class LaneSource implements MessageSource {
     /** A single instance learns of every commit without a sweep. */
     private static final Duration SWEEP_INTERVAL_ALONE = Duration.ofMillis(500);
 
-    /** Under load, commits are collected for this long per row of the last query, so that the next one loads many. */
-    private static final Duration LINGER_PER_ROW = Duration.ofMillis(5);
-
-    private static final Duration LINGER_MAX = Duration.ofMillis(20);
+    /** How long the rows of delivered messages wait, so that one statement removes many. */
+    private static final Duration FLUSH_DELAY = Duration.ofMillis(20);
 
     /** How long a failed lane keeps its place in the window, which limits the rate of attempts in an outage. */
     private static final Duration REST = Duration.ofSeconds(1);
@@ -66,12 +64,13 @@ final class LaneSource implements MessageSource {
     private final SlotLease lease;
     private final LaneFinder finder;
     private final LaneReader reader;
+    private final Linger linger;
     private final DestinationHealth health;
     private final StaleReads staleReads;
     private final RelayWarnings standbyWarnings;
     private final RelayWarnings abandonWarnings;
     private final LatePublications late = new LatePublications();
-    private final Window<Long> window = new Window<>();
+    private final Window window = new Window();
     private final Queue<Long> hints = new LinkedBlockingQueue<>(HINTS_MAX);
 
     /** A batch is in flight, then ended, and after a failure resting. */
@@ -86,8 +85,6 @@ final class LaneSource implements MessageSource {
     /** The slots in which unreachable destinations are left to the next owner. */
     private int yielded;
 
-    private int lastLoadSize;
-    private long lastLoadNanos;
     private long flushNanos;
     private long renewalNanos;
     private @Nullable Long abortedNanos;
@@ -122,6 +119,7 @@ final class LaneSource implements MessageSource {
         this.lease = new SlotLease(store, nanoTime, random, staleReads);
         this.finder = new LaneFinder(store, relay);
         this.reader = new LaneReader(store, nanoTime);
+        this.linger = new Linger(nanoTime);
         this.renewalNanos = nanoTime.getAsLong();
     }
 
@@ -208,7 +206,7 @@ final class LaneSource implements MessageSource {
                 relay.sender().abort(); // their slots could neither move nor deliver to that destination
             }
             standbyWarnings.warn(
-                    "This instance cannot reach a destination, and leaves ordered messages to other instances for now."
+                    "This instance cannot reach a destination, and leaves messages to other instances for now."
                             + " Check that it has every template bean and reaches every broker");
         }
     }
@@ -252,7 +250,7 @@ final class LaneSource implements MessageSource {
         if (abortedNanos == null) {
             relay.warnings()
                     .warn(
-                            "This instance has lost its lease on ordered messages, because it was paused or could not reach the"
+                            "This instance has lost its lease on messages, because it was paused or could not reach the"
                                     + " database in time, as during a long backup. Other instances take over, and some messages may be delivered twice");
             relay.sender().abort();
             abortedNanos = now;
@@ -304,16 +302,12 @@ final class LaneSource implements MessageSource {
         if (afterPass > 0) {
             return afterPass;
         }
-        long pause = Math.min(lastLoadSize * LINGER_PER_ROW.toNanos(), LINGER_MAX.toNanos());
-        long linger = lastLoadNanos + pause - nanoTime.getAsLong();
-        boolean isUnderLoad =
-                lastLoadSize > 1 || (lastLoadSize == 1 && !relay.dispatcher().isIdle());
-        if (linger > 0 && isUnderLoad && lastLoadSize < LaneFinder.PAGE_SIZE / 2) {
+        long pause = linger.remainingNanos();
+        if (pause > 0) {
             isLingering = true;
-            return linger;
+            return pause;
         }
-        lastLoadNanos = nanoTime.getAsLong();
-        lastLoadSize = 0;
+        linger.loadBegins();
         for (LaneFinder.Destination destination : loadable) {
             load(destination);
         }
@@ -354,7 +348,7 @@ final class LaneSource implements MessageSource {
         } else {
             round.clear();
         }
-        lastLoadSize += used;
+        linger.loaded(used);
         // Keys have no order among each other, but consumers prefer the order of sending.
         batches.values().stream()
                 .filter(batch -> !batch.rows.isEmpty() || blocked.get(batch.lane) == State.POSTPONED)
@@ -429,13 +423,12 @@ final class LaneSource implements MessageSource {
     }
 
     private void dispatch(Batch batch, List<StoredMessage> messages, boolean isRetry, Consumer<Delivery.Result> onEnd) {
-        relay.dispatcher()
-                .add(new Delivery(messages, isRetry, () -> Lane.isIn(batch.lane, lease.active()), () -> {}, result -> {
-                    onEnd.accept(result);
-                    if (result.mayArriveLater()) {
-                        late.unanswered(batch.lane, nanoTime.getAsLong());
-                    }
-                }));
+        relay.dispatcher().add(new Delivery(messages, isRetry, () -> Lane.isIn(batch.lane, lease.active()), result -> {
+            onEnd.accept(result);
+            if (result.mayArriveLater()) {
+                late.unanswered(batch.lane, nanoTime.getAsLong());
+            }
+        }));
     }
 
     private void occupy(Batch batch) {

@@ -4,7 +4,6 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.tcc.OutboxParticipant.Attachment;
 import io.distlock.txn.tcc.OutboxParticipant.Content;
-import io.distlock.txn.tcc.OutboxTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -15,7 +14,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /** The messages of one call in a distributed transaction, in memory until its vote, {@link #write} or {@link #moveTo}. Thread-safe. */
 public final class MessageBranch {
@@ -38,7 +36,7 @@ public final class MessageBranch {
         this.branch = branch;
         this.tables = tables;
         this.participant = participant;
-        this.buffer = new MessageBuffer(branch, tables.isOrdered());
+        this.buffer = new MessageBuffer(branch);
     }
 
     /** Adds the message that the serializer makes for an id, and returns that id. */
@@ -67,8 +65,8 @@ public final class MessageBranch {
     public void write() {
         lock.lock();
         try {
-            if (tables.isOrdered() && !isClosed && !buffer.isEmpty()) {
-                Content content = orderedContent();
+            if (!isClosed && !buffer.isEmpty()) {
+                Content content = content();
                 isStored = true;
                 participant.storeEarly(branch, content);
             }
@@ -102,16 +100,9 @@ public final class MessageBranch {
                 return Optional.empty();
             }
             isClosed = true;
-            if (tables.isOrdered()) {
-                Set<Long> lanes = tables.messages()
-                        .insert(connection, qualifier.apply(MessageTable.NAME), branch, buffer.drain(), false);
-                return Optional.of(() -> participant.relay().committed(lanes));
-            }
-            String text = releasedContent().text();
-            tables.branches().insert(connection, qualifier.apply(OutboxTable.NAME), branch, text);
-            return Optional.of(() -> participant
-                    .relay()
-                    .committed(branch, MessageLines.head(text).lane(), text.length()));
+            Set<Long> lanes = tables.messages()
+                    .insert(connection, qualifier.apply(MessageTable.NAME), branch, buffer.drain(), false);
+            return Optional.of(() -> participant.relay().committed(lanes));
         } finally {
             lock.unlock();
         }
@@ -121,21 +112,11 @@ public final class MessageBranch {
     Content close() {
         return locked(() -> {
             isClosed = true;
-            return tables.isOrdered() ? orderedContent() : releasedContent();
+            return content();
         });
     }
 
-    private Content releasedContent() {
-        List<MessageLine> messages = buffer.drain();
-        String text = messages.isEmpty()
-                ? ""
-                : MessageLines.write(
-                                new MessageLines.Head(messages.get(0).address().lane(), 0, ""))
-                        + messages.stream().map(MessageLine::text).collect(Collectors.joining());
-        return new Content(text, transaction.remaining(), false, Optional.empty());
-    }
-
-    private Content orderedContent() {
+    private Content content() {
         List<MessageLine> messages = buffer.drain();
         Set<String> withdrawn = Set.copyOf(withdrawnAfterWrite);
         withdrawnAfterWrite.clear();
@@ -146,7 +127,7 @@ public final class MessageBranch {
             var unused = tables.messages().insert(connection, MessageTable.NAME, branch, messages, true);
         };
         return new Content(
-                isStored || !messages.isEmpty() ? MessageLines.ORDERED : "",
+                isStored || !messages.isEmpty() ? MessageLines.ATTACHED : "",
                 transaction.remaining(),
                 isStored,
                 messages.isEmpty() && withdrawn.isEmpty() ? Optional.empty() : Optional.of(rows));

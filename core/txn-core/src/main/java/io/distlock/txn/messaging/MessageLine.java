@@ -12,9 +12,7 @@ record MessageLine(StoredMessage address, String text) {
     /** Throws {@link IllegalArgumentException} if the message is too large. */
     static MessageLine of(StoredMessage message) {
         String text = MessageLines.write(message);
-        if (text.length() > MessageLines.LENGTH_MAX) {
-            text = MessageLines.write(message.withoutCluster());
-        }
+
         if (text.length() > MessageLines.LENGTH_MAX) {
             throw MessageProblem.TOO_LARGE.rejection(
                     IllegalArgumentException::new,
@@ -23,9 +21,5 @@ record MessageLine(StoredMessage address, String text) {
                             .formatted(text.length(), MessageLines.LENGTH_MAX));
         }
         return new MessageLine(message.withoutPayload(), text);
-    }
-
-    MessageLine withoutCluster() {
-        return of(MessageLines.message(text).withoutCluster());
     }
 }

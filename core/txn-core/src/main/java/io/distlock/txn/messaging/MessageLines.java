@@ -6,7 +6,6 @@ import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -16,24 +15,19 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The stored format of a branch's messages: ASCII lines of JSON, a {@link Head} followed by one line per message. A listing reads only the
- * head, and a message is added by appending its line. A row of the ordered format holds one message line. Stateless.
+ * The stored text of messages: ASCII lines of JSON. A row of the {@link MessageTable} holds one message line. Format 1, which is only read,
+ * keeps all lines of a branch in the branch's row, after a {@link Head}. Stateless.
  */
 final class MessageLines {
 
-    /** The room for message lines. The rest of a row is kept for the head. */
+    /** The length of the longest message line. */
     static final int LENGTH_MAX = OutboxTable.LENGTH_MAX - OutboxTable.HEAD_LENGTH;
 
     /** The content of a branch whose messages are in the {@link MessageTable}. */
-    static final String ORDERED = "{\"version\":2}\n";
+    static final String ATTACHED = "{\"version\":2}\n";
 
     private static final int VERSION = 1;
     private static final String BEFORE_ID = "{\"id\":\"";
-
-    /** An escaped character takes six, so the head fits whatever the error says. */
-    private static final int ESCAPED_ERROR_LENGTH_MAX = 300;
-
-    private static final int ERROR_LENGTH_MAX = 1500;
 
     private static final JsonMapper JSON = new JsonMapper(
             JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build());
@@ -43,15 +37,9 @@ final class MessageLines {
     /**
      * The progress of a delivery.
      *
-     * @param lane that of the first message
      * @param lastError empty before the first failure
      */
-    record Head(String lane, int attempts, String lastError) {}
-
-    static String write(Head head) {
-        String line = write(head, ERROR_LENGTH_MAX);
-        return line.length() <= OutboxTable.HEAD_LENGTH ? line : write(head, ESCAPED_ERROR_LENGTH_MAX);
-    }
+    record Head(int attempts, String lastError) {}
 
     static String write(StoredMessage message) {
         StringWriter line = new StringWriter();
@@ -66,12 +54,6 @@ final class MessageLines {
             json.writeEndObject().writeEndObject().writeRaw('\n');
         }
         return line.toString();
-    }
-
-    /** Writes at least one message, with its head. */
-    static String write(List<StoredMessage> messages, int attempts, String lastError) {
-        return write(new Head(messages.get(0).lane(), attempts, lastError))
-                + messages.stream().map(MessageLines::write).collect(Collectors.joining());
     }
 
     /** Writes the last line of a row that an operator has settled. */
@@ -90,7 +72,6 @@ final class MessageLines {
                                 .formatted(version, VERSION));
             }
             return new Head(
-                    line.required("lane").stringValue(),
                     line.required("attempts").intValue(),
                     line.required("lastError").stringValue());
         } catch (JacksonException e) {
@@ -114,16 +95,6 @@ final class MessageLines {
     /** Returns the id from the beginning of a message line. */
     static String idOf(String line) {
         return line.substring(BEFORE_ID.length(), line.indexOf('"', BEFORE_ID.length()));
-    }
-
-    private static String write(Head head, int errorLengthMax) {
-        String error = head.lastError();
-        return JSON.writeValueAsString(JSON.createObjectNode()
-                        .put("version", VERSION)
-                        .put("lane", head.lane())
-                        .put("attempts", head.attempts())
-                        .put("lastError", error.substring(0, Math.min(error.length(), errorLengthMax))))
-                + "\n";
     }
 
     private static StoredMessage message(JsonNode line) {

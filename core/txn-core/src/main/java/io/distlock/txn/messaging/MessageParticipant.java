@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -45,14 +46,15 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
      * @param random makes the ids unique among all instances
      */
     public LocalMessages local(UnaryOperator<String> qualifier, RandomGenerator random) {
-        HexFormat hex = HexFormat.of();
-        byte[] bits = new byte[16];
-        random.nextBytes(bits);
-        TransactionId id = new TransactionId(hex.formatHex(bits, 0, 8), hex.formatHex(bits, 8, 16), 1);
-        BranchId branch = new BranchId(id, "1", name());
-        return tables.isOrdered()
-                ? new LocalLaneMessages(tables.messages(), qualifier.apply(MessageTable.NAME), relay, branch)
-                : new LocalBranchMessages(tables.branches(), qualifier.apply(OutboxTable.NAME), relay, branch);
+        return new LocalMessages(tables.messages(), qualifier.apply(MessageTable.NAME), relay, localBranch(random));
+    }
+
+    /** Stores the message that the serializer makes for an id in a transaction of its own, and returns that id. Blocks. */
+    public String storeAlone(Function<String, StoredMessage> serializer, RandomGenerator random) throws Exception {
+        BranchId branch = localBranch(random);
+        StoredMessage message = serializer.apply(new MessageBuffer(branch).nextId());
+        relay.committed(tables.messages().insert(branch, MessageLine.of(message)));
+        return message.id();
     }
 
     public boolean hasBranchOf(Transaction transaction) {
@@ -85,7 +87,7 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
 
     @Override
     protected boolean hasAttachment(String content) {
-        return content.equals(MessageLines.ORDERED);
+        return content.equals(MessageLines.ATTACHED);
     }
 
     @Override
@@ -94,7 +96,7 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
             List<Long> lanes = tables.messages().release(connection, branch);
             return () -> relay.committed(lanes);
         }
-        return () -> relay.committed(branch, MessageLines.head(content).lane(), content.length());
+        return () -> {}; // format 1, which BranchMover finds
     }
 
     @Override
@@ -109,7 +111,8 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
 
     @Override
     public boolean isOpen(BranchId branch) throws Exception {
-        return undelivered(branch).isPresent() || !orderedMessages(branch, 1).isEmpty();
+        return undelivered(branch).isPresent()
+                || !tables.messages().messagesOf(branch, 1).isEmpty();
     }
 
     /** Omits the payloads, which can be large and binary. */
@@ -118,7 +121,7 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
         Optional<String> released = undelivered(branch).filter(content -> !hasAttachment(content));
         List<StoredMessage> messages = released.isPresent()
                 ? MessageLines.messages(released.get())
-                : orderedMessages(branch, LISTED_MESSAGES_MAX);
+                : tables.messages().messagesOf(branch, LISTED_MESSAGES_MAX);
         Map<String, String> values = new LinkedHashMap<>();
         for (int i = 0; i < messages.size(); i++) {
             values.put("messages[" + i + "].id", messages.get(i).id());
@@ -131,9 +134,7 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
     @Override
     public boolean settle(BranchId branch, Decision decision, String note) throws Exception {
         return discard(branch, decision, MessageLines.settled(note))
-                || (decision == Decision.COMMIT
-                        && tables.hasOrderedFormat()
-                        && tables.messages().discard(branch));
+                || (decision == Decision.COMMIT && tables.messages().discard(branch));
     }
 
     @Override
@@ -148,15 +149,17 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
 
     private List<Pending> pending(List<OutboxTable.Entry> released, Optional<TransactionId> transaction, int limit)
             throws Exception {
-        List<Pending> ordered =
-                tables.hasOrderedFormat() ? tables.messages().reports().pending(transaction, limit) : List.of();
-        return Stream.concat(released.stream().map(MessageParticipant::pending), ordered.stream())
+        List<Pending> current = tables.messages().reports().pending(transaction, limit);
+        return Stream.concat(released.stream().map(MessageParticipant::pending), current.stream())
                 .limit(limit)
                 .toList();
     }
 
-    private List<StoredMessage> orderedMessages(BranchId branch, int limit) throws Exception {
-        return tables.hasOrderedFormat() ? tables.messages().messagesOf(branch, limit) : List.of();
+    private BranchId localBranch(RandomGenerator random) {
+        HexFormat hex = HexFormat.of();
+        byte[] bits = new byte[16];
+        random.nextBytes(bits);
+        return new BranchId(new TransactionId(hex.formatHex(bits, 0, 8), hex.formatHex(bits, 8, 16), 1), "1", name());
     }
 
     private MessageBranch enlist(Transaction transaction) {

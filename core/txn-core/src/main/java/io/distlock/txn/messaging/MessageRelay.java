@@ -2,9 +2,7 @@ package io.distlock.txn.messaging;
 
 import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
-import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.diagnostics.catalog.TccProblem;
-import io.distlock.txn.BranchId;
 import io.distlock.txn.tcc.OutboxTable;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the committed messages of both stored formats. One thread calls {@link Run#run}, which does the loading, sending and deleting in
+ * Delivers the committed messages of a service. One thread calls {@link Run#run}, which does the loading, sending and deleting in
  * batches. Others call {@link #monitor} and {@link #guardLease}, which must also work while that thread waits for the database.
  * Thread-safe in this sense.
  */
@@ -40,7 +38,7 @@ public final class MessageRelay {
             "The database took %d ms to count them. Look for a backup, a report or another long"
                     + " transaction, which makes it keep the rows of delivered messages. ";
 
-    /** How many calls of {@link #monitor} share one search for the tables of the ordered format, and for rows left in them. */
+    /** How many calls of {@link #monitor} share one search for rolled-back and abandoned rows. */
     private static final int MONITORS_PER_SEARCH = 15;
 
     private final String instance;
@@ -55,9 +53,6 @@ public final class MessageRelay {
 
     private volatile @Nullable Run current;
     private volatile OutboxTable.Backlog backlog = new OutboxTable.Backlog(0, Duration.ZERO);
-
-    /** Set once there are ordered messages, also if this instance writes none. */
-    private volatile boolean deliversOrdered;
 
     /** Confined to the monitoring thread. */
     private long monitors;
@@ -85,8 +80,6 @@ public final class MessageRelay {
         this.nanoTime = nanoTime;
         this.random = random;
         this.backlogWarnings = new RelayWarnings(nanoTime);
-
-        this.deliversOrdered = tables.isOrdered();
     }
 
     /** How often {@link #monitor} must be called. */
@@ -108,7 +101,7 @@ public final class MessageRelay {
      * Begins to accept commits.
      *
      * @param threads for senders that block while a broker does not respond
-     * @param sweeps searches for ordered messages while that is slow; one thread suffices
+     * @param sweeps searches for messages while that is slow; one thread suffices
      */
     public Run start(Executor threads, Executor sweeps) {
         Run run = new Run(threads, sweeps);
@@ -120,13 +113,11 @@ public final class MessageRelay {
     public void monitor() {
         try {
             boolean searches = monitors++ % MONITORS_PER_SEARCH == 0;
-            if (searches && !tables.hasOrderedFormat()) {
-                searchOrderedFormat();
-            }
+
             if (monitors > nextCount) {
                 countBacklog();
             }
-            if (searches && tables.hasOrderedFormat()) {
+            if (searches) {
                 tables.messages().eraseRolledBack();
                 tables.messages()
                         .reports()
@@ -147,19 +138,11 @@ public final class MessageRelay {
         }
     }
 
-    /** Announces lanes of the ordered format that have new messages. Does not block. */
+    /** Announces lanes that have new messages. Does not block. */
     void committed(Collection<Long> lanes) {
         Run run = current;
-        if (run != null && deliversOrdered) {
+        if (run != null) {
             run.parts.lanes().committed(lanes);
-        }
-    }
-
-    /** Announces a row of the unordered format that this instance has just committed. Does not block. */
-    void committed(BranchId branch, String lane, int length) {
-        Run run = current;
-        if (run != null && run.parts.released() instanceof BranchSource source) {
-            source.committed(branch, lane, length);
         }
     }
 
@@ -168,23 +151,12 @@ public final class MessageRelay {
         problems = application;
     }
 
-    /** Reports a transaction that keeps appending to one row of the unordered format. */
-    void warnOfRewrites() {
-        problems.report(MessageProblem.REWRITTEN);
-    }
-
     private void countBacklog() throws Exception {
         long started = nanoTime.getAsLong();
-        OutboxTable.Backlog found = tables.branches().backlog();
-        if (tables.hasOrderedFormat()) {
-            OutboxTable.Backlog ordered = tables.messages().reports().backlog();
-            found = new OutboxTable.Backlog(
-                    found.size() + ordered.size(), Collections.max(List.of(found.age(), ordered.age())));
-            if (ordered.size() > 0 && !deliversOrdered) {
-                deliversOrdered = true;
-                wake();
-            }
-        }
+        OutboxTable.Backlog unmoved = tables.branches().backlog();
+        OutboxTable.Backlog stored = tables.messages().reports().backlog();
+        OutboxTable.Backlog found = new OutboxTable.Backlog(
+                unmoved.size() + stored.size(), Collections.max(List.of(unmoved.age(), stored.age())));
         backlog = found;
         Duration took = Duration.ofNanos(nanoTime.getAsLong() - started);
         long skipped = took.multipliedBy(LaneFinder.DUTY_DIVISOR).dividedBy(monitorInterval());
@@ -201,14 +173,6 @@ public final class MessageRelay {
         }
     }
 
-    private void searchOrderedFormat() {
-        try {
-            tables.messages().look();
-        } catch (Exception e) {
-            log.debug("Table {} cannot be read, so it has no messages of this service", MessageTable.NAME, e);
-        }
-    }
-
     private void wake() {
         if (signal.availablePermits() == 0) {
             signal.release();
@@ -216,17 +180,22 @@ public final class MessageRelay {
     }
 
     private Parts newParts(Executor threads, Executor sweeps, RelayWarnings warnings) {
-        Dispatcher dispatcher = new Dispatcher(instance, sender, threads, this::wake, warnings, nanoTime);
+        Dispatcher dispatcher = new Dispatcher(instance, sender, threads, this::wake, warnings);
         RelayContext context =
                 new RelayContext(dispatcher, sender, retryInterval, this::wake, warnings, nanoTime, sweeps);
-        MessageSource released = tables.isOrdered()
-                ? new BranchMover(tables.branches(), tables.messages(), context)
-                : new BranchSource(tables.branches(), context, retryInterval.dividedBy(POLLS_PER_INTERVAL));
-        return new Parts(dispatcher, new LaneSource(tables.messages(), context, random), released);
+        return new Parts(
+                dispatcher,
+                new LaneSource(tables.messages(), context, random),
+                new BranchMover(tables.branches(), tables.messages(), context));
     }
 
     /** What a run keeps in memory. It is replaced as a whole, because an error can leave it inconsistent. */
-    private record Parts(Dispatcher dispatcher, LaneSource lanes, MessageSource released) {}
+    private record Parts(Dispatcher dispatcher, LaneSource lanes, BranchMover mover) {
+
+        List<MessageSource> sources() {
+            return List.of(mover, lanes);
+        }
+    }
 
     /** The relay from one start to its stop. Confined to one thread, except for {@link #stop}. */
     public final class Run implements Runnable {
@@ -292,7 +261,7 @@ public final class MessageRelay {
         private long work() {
             parts.dispatcher().run();
             long wait = Long.MAX_VALUE;
-            for (MessageSource source : sources(parts)) {
+            for (MessageSource source : parts.sources()) {
                 try {
                     wait = Math.min(wait, source.step());
                 } catch (Exception | LinkageError e) {
@@ -307,24 +276,20 @@ public final class MessageRelay {
             Long stopped = stoppedNanos;
             return stopped != null
                     && (nanoTime.getAsLong() - stopped >= DRAIN_TIMEOUT.toNanos()
-                            || sources(parts).stream().allMatch(MessageSource::isIdle));
+                            || parts.sources().stream().allMatch(MessageSource::isIdle));
         }
 
         private void close(Parts closing) {
             if (!closing.dispatcher().isIdle()) {
                 sender.abort();
             }
-            for (MessageSource source : sources(closing)) {
+            for (MessageSource source : closing.sources()) {
                 try {
                     source.close();
                 } catch (Exception e) {
                     log.debug("The relay has stopped without the database; other instances take over", e);
                 }
             }
-        }
-
-        private List<MessageSource> sources(Parts of) {
-            return deliversOrdered ? List.of(of.released(), of.lanes()) : List.of(of.released());
         }
     }
 }

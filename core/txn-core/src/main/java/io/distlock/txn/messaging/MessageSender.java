@@ -1,7 +1,6 @@
 package io.distlock.txn.messaging;
 
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /** Delivers stored messages to their brokers. Implementations are thread-safe. */
@@ -14,14 +13,6 @@ public interface MessageSender {
     /** Starts to send a message without blocking. If the result is empty, as by default, the relay calls {@link #send} on another thread. */
     default Optional<Publication> start(StoredMessage message) {
         return Optional.empty();
-    }
-
-    /**
-     * Identifies the part of the message's destination that can fail by itself; empty if that is not known yet. Does not block. The message
-     * has no payload.
-     */
-    default OptionalInt partitionOf(StoredMessage message) {
-        return OptionalInt.empty();
     }
 
     /** Whether a failure is the broker's verdict on a message or its destination, which another instance would get too. */
@@ -53,11 +44,6 @@ public interface MessageSender {
          */
         default Optional<Publication> follow(StoredMessage next) {
             return Optional.empty();
-        }
-
-        /** Like {@link #follow}, but the broker may accept the next message if this one fails. */
-        default Optional<Publication> queueBehind(StoredMessage next) {
-            return follow(next);
         }
     }
 }

@@ -5,9 +5,6 @@ import java.time.Duration;
 /** Feeds the relay with the messages of one stored format, and records the results. Confined to the relay's thread. */
 interface MessageSource {
 
-    /** How long the rows of delivered messages wait, so that one statement removes many. */
-    Duration FLUSH_DELAY = Duration.ofMillis(20);
-
     /** Does the work that is due, and returns the nanoseconds until there is more, unless the relay is woken. Blocks on the database. */
     long step() throws Exception;
 

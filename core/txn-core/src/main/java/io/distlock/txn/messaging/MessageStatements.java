@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Runs the statements of the ordered format with a timeout, and its queries on the primary. Thread-safe. */
+/** Runs the statements of the {@link MessageTable} with a timeout, and its queries on the primary. Thread-safe. */
 final class MessageStatements {
 
     private final LocalTransactions transactions;

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the relay needs of the ordered format. Each read sees one committed state of the primary. Implementations are thread-safe; all methods block. */
+/** What the relay needs of the stored messages. Each read sees one committed state of the primary. Implementations are thread-safe; all methods block. */
 interface MessageStore {
 
     enum State {
         READY,
-        /** Its transaction is undecided, or older messages of the unordered format have to go first. */
+        /** Its transaction is undecided, or older messages of format 1 have to go first. */
         HELD,
         /** It has failed, and its retry is not due. */
         POSTPONED

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -25,7 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ordered format: one row per message in {@code distlock_txn_message}, and one per service in {@code distlock_txn_relay}. The scripts
+ * Format 2 of stored messages: one row per message in {@code distlock_txn_message}, and one per service in {@code distlock_txn_relay}. The scripts
  * {@code io/distlock/txn/message-<platform>.sql} create both.
  *
  * <p>The relay's queries have no parameters, so that they are planned each time. The table is usually empty, and a plan that was cached
@@ -67,14 +66,25 @@ public final class MessageTable implements MessageStore {
     private final String isOwn;
     private final MessageStatements statements;
     private final RosterRow roster;
-    private volatile boolean isPresent;
+    private final boolean isOrdered;
 
-    /** @param statements must not read uncommitted rows, and should commit each statement by itself, so that a pause holds no lock */
-    public MessageTable(String participant, LocalTransactions statements, Duration statementTimeout) {
+    /**
+     * Creates the table of one service.
+     *
+     * @param statements must not read uncommitted rows, and should commit each statement by itself, so that a pause holds no lock
+     * @param isOrdered whether a new message waits for those of other calls with its key
+     */
+    public MessageTable(
+            String participant, LocalTransactions statements, Duration statementTimeout, boolean isOrdered) {
+        this.isOrdered = isOrdered;
         this.participant = participant;
         this.isOwn = MessageStatements.belongsTo(participant);
         this.statements = new MessageStatements(statements, statementTimeout);
         this.roster = new RosterRow(participant, this.statements);
+    }
+
+    public boolean isOrdered() {
+        return isOrdered;
     }
 
     String participant() {
@@ -95,25 +105,6 @@ public final class MessageTable implements MessageStore {
         statements.query(
                 dialect -> "SELECT lane, revision FROM distlock_txn_message, distlock_txn_relay WHERE 1 = 0",
                 (row, dialect) -> true);
-        isPresent = true;
-    }
-
-    /** Whether the tables have been seen. Does not block. */
-    boolean isKnown() {
-        return isPresent;
-    }
-
-    /** Looks for the tables, without causing an error in the server's log if there are none. */
-    void look() throws Exception {
-        boolean isListed = statements.inTransaction(connection -> {
-            String name = connection.getMetaData().storesUpperCaseIdentifiers() ? NAME.toUpperCase(Locale.ROOT) : NAME;
-            try (ResultSet tables = connection.getMetaData().getTables(connection.getCatalog(), null, name, null)) {
-                return tables.next();
-            }
-        });
-        if (isListed) {
-            requireReadable();
-        }
     }
 
     /**
@@ -126,6 +117,11 @@ public final class MessageTable implements MessageStore {
             Connection connection, String table, BranchId branch, Collection<MessageLine> messages, boolean held)
             throws SQLException {
         return insert(connection, table, branch, messages, held, null);
+    }
+
+    /** Inserts a message in a transaction of its own, and returns its lane. */
+    Set<Long> insert(BranchId branch, MessageLine message) throws Exception {
+        return statements.inTransaction(connection -> insert(connection, NAME, branch, List.of(message), false));
     }
 
     /**
@@ -168,7 +164,7 @@ public final class MessageTable implements MessageStore {
         return statements.update(connection, "DELETE FROM %s WHERE id = %s".formatted(table, id)) > 0;
     }
 
-    /** Inserts messages of the unordered format ahead of all others in their lanes, in the order of their creation. */
+    /** Inserts messages of format 1 ahead of all others in their lanes, in the order of their creation. */
     void insertBackdated(Connection connection, BranchId branch, Instant created, List<StoredMessage> messages)
             throws SQLException {
         var unused = insert(
@@ -205,7 +201,7 @@ public final class MessageTable implements MessageStore {
         delete(connection, rows, "");
     }
 
-    /** Deletes the held messages of branches that an instance without the ordered format has rolled back. */
+    /** Deletes the held messages of branches that an instance that knows only format 1 has rolled back. */
     void eraseRolledBack() throws Exception {
         List<BranchId> branches = statements.query(
                 dialect -> ROLLED_BACK.formatted(isOwn, isOwn),
@@ -383,7 +379,7 @@ public final class MessageTable implements MessageStore {
             try (PreparedStatement insert = statements.prepare(connection, sql)) {
                 int index = 1;
                 for (MessageLine message : chunk) {
-                    long lane = Lane.of(branch, message.address());
+                    long lane = Lane.of(branch, message.address(), isOrdered);
                     lanes.add(lane);
                     insert.setLong(index++, lane);
                     insert.setLong(index++, backdated);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param payload goes through the template's message converter, unless it is a Spring AMQP {@code Message}, which can also set properties
  *     such as the priority
  * @param template the name of a {@code RabbitTemplate} bean; null for the only or primary one
- * @param mandatory whether an unroutable message is retried instead of dropped. A message with a positive {@code x-delay}
- *     header to a custom exchange only causes a warning, because a delayed exchange reports all such messages as unroutable
+ * @param mandatory whether an unroutable message is retried instead of dropped. A delayed exchange reports every message with a
+ *     positive {@code x-delay} header as unroutable, so such a message is retried only if the broker shows that its exchange has another type
  */
 public record RabbitMessage(
         String exchange,

@@ -27,9 +27,6 @@ public record StoredMessage(String id, String broker, String template, String de
     /** The broker of the instance that stored the message, if known. Releases that predate this field ignore it. */
     public static final String CLUSTER = "cluster";
 
-    /** Instances of the first release have this many messages in flight to one destination. */
-    private static final int LANES_PER_DESTINATION = 4;
-
     public StoredMessage {
         fields = Map.copyOf(fields);
     }
@@ -55,7 +52,7 @@ public record StoredMessage(String id, String broker, String template, String de
         return broker + "/" + template + "/" + (destination.isEmpty() ? address() : destination);
     }
 
-    /** Identifies the messages that an instance sends in order. Those without a key count as one key per partition. */
+    /** Identifies the messages that a broker keeps in order. Those without a key count as one key per partition. */
     String sequence() {
         return target() + key().map(key -> "/key/" + key).orElseGet(() -> "/partition/" + fields.get(PARTITION));
     }
@@ -67,26 +64,8 @@ public record StoredMessage(String id, String broker, String template, String de
         return new StoredMessage(id, broker, template, destination, kept);
     }
 
-    StoredMessage withoutCluster() {
-        Map<String, String> kept = new HashMap<>(fields);
-        kept.remove(CLUSTER);
-        return new StoredMessage(id, broker, template, destination, kept);
-    }
-
     /** The topic, or the exchange and routing key. The key of another broker is business data, and is not shown. */
     String address() {
         return fields.containsKey(ROUTING_KEY) ? destination + "/" + fields.get(ROUTING_KEY) : destination;
-    }
-
-    /** The lane in the head of the unordered format. Its part before the last slash identifies the destination. */
-    String lane() {
-        return "%s/%08x/%d"
-                .formatted(
-                        broker,
-                        (template + "/" + destination).hashCode(),
-                        Math.floorMod(
-                                fields.getOrDefault(KEY, fields.getOrDefault(ROUTING_KEY, id))
-                                        .hashCode(),
-                                LANES_PER_DESTINATION));
     }
 }

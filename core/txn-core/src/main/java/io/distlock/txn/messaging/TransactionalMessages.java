@@ -11,10 +11,9 @@ package io.distlock.txn.messaging;
  * }
  * }</pre>
  *
- * <p>Messages are stored in the database and delivered in the background, at least once. With {@code
- * distlock.txn.messages.ordered=true}, messages with the same destination and key are first delivered in order, also across transactions
- * and instances. Otherwise, those of one call to a service keep their order, and those of one thread and key do while nothing fails. A
- * duplicate can arrive after later messages, so consumers deduplicate by the {@linkplain #MESSAGE_ID_HEADER message id}. Thread-safe.
+ * <p>Messages are stored in the database and delivered in the background, at least once. Those with the same destination and key are first
+ * delivered in order, also across transactions and instances, unless {@code distlock.txn.messages.ordered} is false. A duplicate can arrive
+ * after later messages, so consumers deduplicate by the {@linkplain #MESSAGE_ID_HEADER message id}. Thread-safe.
  */
 public interface TransactionalMessages {
 
@@ -23,7 +22,7 @@ public interface TransactionalMessages {
 
     /**
      * Serializes a message and adds it to the current transaction, which is a distributed one or a local database transaction. Does not
-     * contact the broker.
+     * contact the broker. In a callback that runs after the transaction, such as an after-commit listener, the message is stored at once.
      *
      * @return the message id, at most 100 ASCII characters
      * @throws IllegalArgumentException if the message cannot be serialized, is too large, or has no usable template; it is not added

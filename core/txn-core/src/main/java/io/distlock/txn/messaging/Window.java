@@ -7,7 +7,7 @@ import java.util.Map;
  * Bounds the memory of loaded messages, in total and for each destination, so that a stalled destination leaves room for the others. The
  * unit is about one byte. Not thread-safe.
  */
-final class Window<D> {
+final class Window {
 
     /** The weight of a message in addition to its length. */
     static final int OVERHEAD = 1000;
@@ -18,23 +18,23 @@ final class Window<D> {
     /** What a destination can load while others fill the window. */
     private static final long RESERVE = 20_000;
 
-    private final Map<D, Long> used = new HashMap<>();
+    private final Map<Long, Long> used = new HashMap<>();
     private long total;
 
     /** A positive result admits one row of any size. */
-    long room(D destination) {
+    long room(long destination) {
         long own = used.getOrDefault(destination, 0L);
         return Math.max(Math.min(PER_DESTINATION - own, TOTAL - total), total < 2 * TOTAL ? RESERVE - own : 0);
     }
 
-    void add(D destination, long weight) {
+    void add(long destination, long weight) {
         total += weight;
         if (used.merge(destination, weight, Long::sum) == 0) {
             used.remove(destination);
         }
     }
 
-    void remove(D destination, long weight) {
+    void remove(long destination, long weight) {
         add(destination, -weight);
     }
 }

@@ -43,7 +43,7 @@ class EmptyStringModeIT extends RelayFixture {
     @Test
     void transactionCanBeMarked() throws SQLException {
         BranchId branch = branchOf(new Instance(true).begin());
-        var table = new MessageTable("messages", transactions, Duration.ofMinutes(1));
+        var table = new MessageTable("messages", transactions, Duration.ofMinutes(1), true);
 
         try (Connection connection = pool.getConnection()) {
             boolean marked = table.mark(connection, "distlock_txn_message", branch, -1);

@@ -3,11 +3,8 @@ package io.distlock.txn.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.distlock.txn.tcc.OutboxTable;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,30 +19,22 @@ class MessageLinesTests {
                 {"id":"m1","broker":"kafka","template":"kafkaTemplate","destination":"orders","fields":{"key":"Nw=="}}
                 """;
 
-        assertThat(MessageLines.head(stored)).isEqualTo(new MessageLines.Head("kafka/0badcafe/2", 3, "timeout"));
+        assertThat(MessageLines.head(stored)).isEqualTo(new MessageLines.Head(3, "timeout"));
         assertThat(MessageLines.messages(stored))
                 .containsExactly(new StoredMessage("m1", "kafka", "kafkaTemplate", "orders", Map.of("key", "Nw==")));
     }
 
     @Test
-    void anyTextSurvivesAndTheHeadFitsAListing() {
+    void anyTextSurvives() {
         SplittableRandom random = new SplittableRandom(1);
         for (int round = 0; round < 300; round++) {
-            List<StoredMessage> messages = Stream.generate(() -> new StoredMessage(
-                            text(random, 9),
-                            "rabbit",
-                            text(random, 9),
-                            text(random, 9),
-                            Map.of("key", text(random, 99))))
-                    .limit(random.nextInt(1, 4))
-                    .toList();
+            StoredMessage message = new StoredMessage(
+                    text(random, 9), "rabbit", text(random, 9), text(random, 9), Map.of("key", text(random, 99)));
 
-            String stored = MessageLines.write(messages, round, text(random, 5000));
+            String stored = MessageLines.write(message);
 
-            assertThat(MessageLines.messages(stored)).isEqualTo(messages);
-            assertThat(stored).matches("\\p{ASCII}*");
-            String listed = stored.substring(0, Math.min(stored.length(), OutboxTable.HEAD_LENGTH));
-            assertThat(MessageLines.head(listed).attempts()).isEqualTo(round);
+            assertThat(MessageLines.message(stored)).isEqualTo(message);
+            assertThat(stored).matches("\\p{ASCII}*").hasLineCount(1);
         }
     }
 

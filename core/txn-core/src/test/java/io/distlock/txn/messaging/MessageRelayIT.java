@@ -3,9 +3,7 @@ package io.distlock.txn.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
@@ -15,19 +13,16 @@ import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.spi.Vote;
 import io.distlock.txn.tcc.BranchTable;
 import java.sql.Connection;
-import java.sql.Savepoint;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Both stored formats and their delivery. */
+/** Stored messages and their delivery. */
 @Tag("database")
 class MessageRelayIT extends RelayFixture {
 
@@ -121,77 +116,36 @@ class MessageRelayIT extends RelayFixture {
     }
 
     @Test
-    void anotherInstanceTakesOverOnlyAnIdleRow() throws Exception {
-        Instance other = new Instance(false);
-        new Instance(false).commit("a1");
-
-        other.work();
-        assertThat(published).isEmpty();
-
-        ageRows();
-        other.workAfterPoll();
-        assertThat(published).containsExactly("a1");
-    }
-
-    @Test
-    void slowDeliveryIsRenewedAndNotRepeated() throws Exception {
+    void withoutOrderAFailingMessageDelaysOnlyItsKeyInItsCall() throws Exception {
         Instance one = new Instance(false);
-        answers = false;
-        one.commit("a1");
+        rejected.add("a1");
+        one.commit("a1", "a2", "b1");
+        one.commit("a3");
         one.work();
-        ageRows();
-
-        one.workAfterPoll();
-        one.workAfterPoll();
-        new Instance(false).work();
-
-        assertThat(published).containsExactly("a1");
-    }
-
-    @Test
-    void retryResumesAtTheFailedMessageOfACall() throws Exception {
-        Instance one = new Instance(false);
-        Instance other = new Instance(false);
-        rejected.add("b1");
-        one.commit("a1", "b1", "c1");
-        one.work();
-        ageRows();
-        other.work();
-
-        assertThat(published).containsExactly("a1");
-        assertThat(one.participant.pending(10)).singleElement().satisfies(pending -> {
-            assertThat(pending.attempts()).isEqualTo(2);
-            assertThat(pending.lastError().orElseThrow()).contains("for 'orders' on shop@host-1:7", "rejected");
-        });
+        assertThat(published).containsExactly("b1", "a3");
 
         rejected.clear();
         ageRows();
-        other.workAfterPoll();
-        assertThat(published).containsExactly("a1", "b1", "c1");
-    }
-
-    @Test
-    void callThatWaitsForOneKeyHoldsBackItsOtherKeysOnlyBriefly() throws Exception {
-        Instance one = new Instance(false);
-        answers = false;
-        one.commit("a1", "b1", "b2", "c1");
-        one.commit("b3");
-        var unused = one.run.step();
-        assertThat(published).containsExactly("a1");
-
         one.work();
-        assertThat(published).containsExactly("a1", "b3");
 
-        answers = true;
-        unanswered.values().forEach(result -> result.complete(null));
-        one.work();
-        assertThat(published).containsExactly("a1", "b3", "b1", "b2", "c1");
+        assertThat(published).containsExactly("b1", "a3", "a1", "a2");
         assertThat(count("distlock_txn_branch")).isZero();
     }
 
     @Test
-    void abortedMessageIsSentAgainAtOnce() throws Exception {
+    void withoutOrderAnUndecidedMessageDelaysNoOther() throws Exception {
         Instance one = new Instance(false);
+        assertThat(one.participant.prepare(branchOf(one.begin("a1")))).isEqualTo(Vote.PREPARED);
+        one.commit("a2");
+
+        one.work();
+
+        assertThat(published).containsExactly("a2");
+    }
+
+    @Test
+    void abortedMessageIsSentAgainWithoutBackoff() throws Exception {
+        Instance one = new Instance(true);
         answers = false;
         one.commit("a1", "a2");
         one.work();
@@ -207,7 +161,7 @@ class MessageRelayIT extends RelayFixture {
         one.work();
 
         assertThat(published).containsExactly("a1", "a2", "a2");
-        assertThat(count("distlock_txn_branch")).isZero();
+        assertThat(count("distlock_txn_message")).isZero();
     }
 
     @ParameterizedTest
@@ -225,19 +179,19 @@ class MessageRelayIT extends RelayFixture {
 
     @Test
     void deliveryContinuesAfterAnError() throws Exception {
-        Instance one = new Instance(false);
+        Instance one = new Instance(true);
         fatal.add("b1");
-        one.commit("a1", "b1");
+        one.commit("b1");
         one.work();
 
+        execute("UPDATE distlock_txn_relay SET members = REPLACE(members, 'live', 'lost')"); // the lease of the failed
+        // run expires
         one.commit("b2");
         one.work();
-        assertThat(published).containsExactly("a1", "b2");
+        one.work();
 
-        ageRows();
-        one.workAfterPoll();
-        assertThat(published).contains("b1");
-        assertThat(count("distlock_txn_branch")).isZero();
+        assertThat(published).startsWith("b1", "b2");
+        assertThat(count("distlock_txn_message")).isZero();
     }
 
     @Test
@@ -273,31 +227,8 @@ class MessageRelayIT extends RelayFixture {
         }
 
         one.work();
-        unanswered.get("a1").complete(null); // the unordered format starts few messages before the first response
-        one.work();
 
         assertThat(unanswered).hasSize(52);
-    }
-
-    @Test
-    void oneThreadKeepsItsOrderWithoutTheProperty() throws Exception {
-        Instance one = new Instance(false);
-        List<String> values = values("a", 1100);
-        List<LocalMessages> sent = new ArrayList<>();
-        transactions.inTransaction(
-                connection -> { // one commit, because 1,100 would take long
-                    for (String value : values) {
-                        sent.add(one.write(connection, value));
-                    }
-                    return sent;
-                });
-
-        sent.forEach(LocalMessages::committed);
-        one.work();
-        one.commit("a1100");
-        one.work();
-
-        assertThat(published).isEqualTo(values("a", 1101));
     }
 
     @Test
@@ -369,27 +300,31 @@ class MessageRelayIT extends RelayFixture {
     }
 
     @Test
-    void releasedRowsGoFirstWhenOrderIsSwitchedOn() throws Exception {
-        Instance old = new Instance(false);
-        old.commit("a1", "b1");
-        old.begin("a2").commit();
-        old.commit("a3");
-        Instance upgraded = new Instance(true, Duration.ofSeconds(1));
+    void rowsOfFormatOneGoFirst() throws Exception {
+        commitInFormatOne(1, "a1", "b1");
+        commitInFormatOne(2, "a2", "a3");
+        Instance upgraded = new Instance(true);
         upgraded.commit("a4", "b2");
         rejected.add("b1");
 
-        await().atMost(TestTimeout.LIMIT).pollInSameThread().until(() -> {
-            upgraded.work();
-            return published.contains("a4");
-        });
+        upgraded.work();
 
         assertThat(published).containsExactly("a1", "a2", "a3", "a4");
-        assertThat(count("distlock_txn_branch WHERE state = 'SENDING'")).isZero();
+        assertThat(count("distlock_txn_branch")).isZero();
+    }
+
+    @Test
+    void rowsOfFormatOneAreDeliveredWithoutOrderToo() {
+        commitInFormatOne(1, "a1", "a2");
+
+        new Instance(false).work();
+
+        assertThat(published).containsExactly("a1", "a2");
     }
 
     /** Such an instance changes only the row of the branch. */
     @Test
-    void branchThatAnInstanceWithoutTheOrderedFormatHasCommittedIsDelivered() throws Exception {
+    void branchThatAnInstanceOfFormatOneHasCommittedIsDelivered() throws Exception {
         Instance one = new Instance(true);
         assertThat(one.participant.prepare(branchOf(one.begin("a1")))).isEqualTo(Vote.PREPARED);
         one.commit("a2");
@@ -402,7 +337,7 @@ class MessageRelayIT extends RelayFixture {
     }
 
     @Test
-    void branchThatAnInstanceWithoutTheOrderedFormatHasRolledBackFreesItsKey() throws Exception {
+    void branchThatAnInstanceOfFormatOneHasRolledBackFreesItsKey() throws Exception {
         Instance one = new Instance(true);
         assertThat(one.participant.prepare(branchOf(one.begin("a1")))).isEqualTo(Vote.PREPARED);
         one.commit("a2");
@@ -443,15 +378,10 @@ class MessageRelayIT extends RelayFixture {
     }
 
     @Test
-    void cleanupKeepsUndeliveredMessages() throws Exception {
-        new Instance(false).begin("a1").commit();
-        ageRows();
+    void cleanupKeepsUndeliveredMessagesOfFormatOne() throws Exception {
+        commitInFormatOne(1, "a1");
 
         assertThat(new BranchTable(transactions).purge(Duration.ofDays(1), 10)).isZero();
-
-        new Instance(false).work();
-        ageRows();
-        assertThat(new BranchTable(transactions).purge(Duration.ofDays(1), 10)).isOne();
     }
 
     @ParameterizedTest
@@ -487,57 +417,8 @@ class MessageRelayIT extends RelayFixture {
         one.work();
         rejected.clear();
         ageRows();
-        (ordered ? one : new Instance(false)).work();
+        one.work();
 
         assertThat(published).containsExactly(largest);
-    }
-
-    @Test
-    void releasedRowsFollowTheSavepointsOfTheirTransaction() throws Exception {
-        Instance one = new Instance(false);
-        LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
-        String large = "c".repeat(5000);
-        transactions.inTransaction(connection -> {
-            Savepoint empty = connection.setSavepoint();
-            local.add(connection, id -> message(id, "a1"));
-            connection.rollback(empty);
-            local.add(connection, id -> message(id, "b1"));
-            Savepoint later = connection.setSavepoint();
-            local.add(connection, id -> message(id, "c1"));
-            local.add(connection, id -> message(id, large));
-            connection.rollback(later);
-            local.add(connection, id -> message(id, "d1"));
-            local.write(connection);
-            return local;
-        });
-        assertThat(count("distlock_txn_branch")).isOne();
-
-        local.committed();
-        one.work();
-
-        assertThat(published).containsExactly("b1", "d1");
-    }
-
-    /** An update writes its whole row again, to the log and to every replica. */
-    @Test
-    void plainTransactionRewritesOnlySmallRowsAndMayExceedOneRow() throws Exception {
-        Instance one = new Instance(false);
-        LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
-        List<String> values = values("a".repeat(900), 1100);
-        transactions.inTransaction(connection -> {
-            for (String value : values) {
-                local.add(connection, id -> message(id, value));
-            }
-            assertThat(number(connection, "SELECT max(CHAR_LENGTH(arguments)) FROM distlock_txn_branch"))
-                    .isLessThan(5000);
-            local.write(connection);
-            return local;
-        });
-        assertThat(count("distlock_txn_branch")).isEqualTo(2);
-
-        local.committed();
-        one.work();
-
-        assertThat(published).isEqualTo(values);
     }
 }

@@ -10,7 +10,6 @@ import io.distlock.txn.idempotency.Request;
 import io.distlock.txn.idempotency.RequestTable;
 import io.distlock.txn.sql.StatementText;
 import io.distlock.txn.tcc.LocalTransactions;
-import io.distlock.txn.tcc.OutboxTable;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -37,14 +36,14 @@ class OwnStatementsTests {
         LocalTransactions transactions = fake(LocalTransactions.class, product);
         Request request = Request.of("shop", "order", "key", null, List.of());
         RequestTable requests = new RequestTable(connection);
-        OutboxTable outbox = new OutboxTable("messages", transactions, MINUTE);
         TableConflicts conflicts = new TableConflicts(List::of, query -> query.on(connection));
 
         requests.claim(request, MINUTE, MINUTE, () -> {});
         requests.complete(request, "{}", MINUTE);
-        outbox.insert(connection, OutboxTable.NAME, BRANCH, "first");
-        outbox.append(connection, OutboxTable.NAME, BRANCH, "second");
-        new MessageTable("messages", transactions, MINUTE).mark(connection, MessageTable.NAME, BRANCH, -1);
+        MessageTable messages = new MessageTable("messages", transactions, MINUTE, true);
+        messages.mark(connection, MessageTable.NAME, BRANCH, -1);
+        messages.insert(
+                connection, MessageTable.NAME, BRANCH, List.of(MessageLine.of(RelayFixture.message("1", "a"))), false);
 
         assertThat(writes.changes()).isPresent();
         assertThat(conflicts.hasWritingRoutine(connection, writes))

@@ -157,7 +157,7 @@ final class RelayDeploymentScenario {
         long id = ++lastId;
         StoredMessage message =
                 new StoredMessage("" + id, "test", "t", "topic" + key.number % 2, Map.of("key", "" + key.number));
-        StoredRow row = new StoredRow(id, Lane.of(BRANCH, message), message);
+        StoredRow row = new StoredRow(id, Lane.of(BRANCH, message, true), message);
         row.isVisible = true;
         table.put(id, row);
         key.messages.commit(id);
@@ -209,7 +209,7 @@ final class RelayDeploymentScenario {
 
     private Optional<String> ownerOf(StoredMessage message) {
         return Roster.parse(roster.text).live().stream()
-                .filter(member -> Lane.isIn(Lane.of(BRANCH, message), member.slots()))
+                .filter(member -> Lane.isIn(Lane.of(BRANCH, message, true), member.slots()))
                 .map(Roster.Member::id)
                 .findFirst();
     }
@@ -236,7 +236,7 @@ final class RelayDeploymentScenario {
                     simulation.newRandom(), message -> arrive(message, this), messages -> delay(messages, this));
             LongSupplier nanos = RelayDeploymentScenario.this::nanos;
             RelayWarnings warnings = new RelayWarnings(nanos);
-            this.dispatcher = new Dispatcher("test", sender, Runnable::run, () -> {}, warnings, nanos);
+            this.dispatcher = new Dispatcher("test", sender, Runnable::run, () -> {}, warnings);
             this.source = new LaneSource(
                     new SimulatedMessageStore(table, roster, () -> tick),
                     new RelayContext(

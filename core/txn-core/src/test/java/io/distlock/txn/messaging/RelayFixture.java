@@ -6,6 +6,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.engine.EngineOptions;
 import io.distlock.txn.engine.EngineRuntime;
@@ -30,7 +31,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +41,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -71,9 +72,6 @@ abstract class RelayFixture {
     final Set<String> fatal = new HashSet<>();
 
     String silentTemplate = "";
-
-    /** The first letter of a key is its partition. Those in this text do not respond. */
-    String deadPartitions = "";
 
     @BeforeAll
     static void start() throws Exception {
@@ -114,6 +112,19 @@ abstract class RelayFixture {
     /** The first letter of the value is the key. */
     static StoredMessage message(String id, String value) {
         return new StoredMessage(id, "test", "t", "orders", Map.of("key", value.substring(0, 1), "value", value));
+    }
+
+    /** Commits a row of format 1, as a plain transaction of an earlier release does. */
+    static void commitInFormatOne(int sequence, String... values) {
+        String lines = Stream.of(values)
+                .map(value -> MessageLines.write(message(value, value)))
+                .collect(Collectors.joining());
+        execute(
+                """
+                INSERT INTO distlock_txn_branch (transaction_id, branch, participant, state, arguments, created_at, updated_at)
+                VALUES ('%s', '1', 'messages', 'SENDING', '{"version":1,"lane":"test/0badcafe/2","attempts":0,"lastError":""}
+                %s', '2001-01-01 00:00:0%d', '2001-01-01')"""
+                        .formatted(new TransactionId("0".repeat(16), "0".repeat(16), 9 - sequence), lines, sequence));
     }
 
     static void ageRows() {
@@ -166,11 +177,6 @@ abstract class RelayFixture {
         }
 
         @Override
-        public OptionalInt partitionOf(StoredMessage message) {
-            return OptionalInt.of(message.key().orElseThrow().charAt(0));
-        }
-
-        @Override
         public void abort() {
             silent.forEach(result -> result.cancel(false));
         }
@@ -194,7 +200,7 @@ abstract class RelayFixture {
             }
             published.add(value);
             CompletableFuture<Void> result = new CompletableFuture<>();
-            if (answers && deadPartitions.indexOf(value.charAt(0)) < 0) {
+            if (answers) {
                 result.complete(null);
             } else {
                 unanswered.put(value, result);
@@ -234,8 +240,7 @@ abstract class RelayFixture {
         Instance(boolean ordered, Duration retryInterval, LocalTransactions statements, Executor background) {
             tables = new MessageTables(
                     new OutboxTable("messages", transactions, TestTimeout.LIMIT),
-                    new MessageTable("messages", statements, TestTimeout.LIMIT),
-                    ordered);
+                    new MessageTable("messages", statements, TestTimeout.LIMIT, ordered));
             relay = new MessageRelay(
                     "shop@host-1:7", tables, new Broker(missingTemplates), retryInterval, () -> nanos, random);
             run = relay.start(background);
@@ -266,10 +271,8 @@ abstract class RelayFixture {
                     .inTransaction(connection -> {
                         LocalMessages local = participant.local(UnaryOperator.identity(), random);
                         for (String value : values) {
-                            local.add(
-                                    connection,
-                                    id -> new StoredMessage(
-                                            id, "test", template, "orders", Map.of("key", value, "value", value)));
+                            local.add(id -> new StoredMessage(
+                                    id, "test", template, "orders", Map.of("key", value, "value", value)));
                         }
                         local.write(connection);
                         return local;
@@ -280,7 +283,7 @@ abstract class RelayFixture {
         LocalMessages write(Connection connection, String... values) throws SQLException {
             LocalMessages local = participant.local(UnaryOperator.identity(), random);
             for (String value : values) {
-                local.add(connection, id -> message(id, value));
+                local.add(id -> message(id, value));
             }
             local.write(connection);
             return local;
@@ -292,11 +295,6 @@ abstract class RelayFixture {
                 var unused = run.step();
                 nanos += Duration.ofMillis(25).toNanos();
             }
-        }
-
-        void workAfterPoll() {
-            nanos += RETRY_INTERVAL.dividedBy(4).toNanos();
-            work();
         }
     }
 }

@@ -45,7 +45,7 @@ class RelayReadsIT {
                 statement.execute("DELETE FROM " + MessageTable.NAME);
             }
 
-            assertThat(new MessageTable("messages", new SplittingProxy(primary, replica), TestTimeout.LIMIT)
+            assertThat(new MessageTable("messages", new SplittingProxy(primary, replica), TestTimeout.LIMIT, true)
                             .rows(lanes, 10))
                     .isEmpty();
             assertThatException().isThrownBy(() -> table(replica).rows(lanes, 10));
@@ -84,7 +84,7 @@ class RelayReadsIT {
     }
 
     private static MessageTable table(DataSource database) {
-        return new MessageTable("messages", new SplittingProxy(database, database), TestTimeout.LIMIT);
+        return new MessageTable("messages", new SplittingProxy(database, database), TestTimeout.LIMIT, true);
     }
 
     /** Sends auto-committed statements to the replica, and transactions to the primary. */

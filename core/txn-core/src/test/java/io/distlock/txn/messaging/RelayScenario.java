@@ -184,7 +184,7 @@ final class RelayScenario {
         long id = ++lastId;
         StoredMessage message =
                 new StoredMessage("" + id, "test", "t", "topic" + key.number % 2, Map.of("key", "" + key.number));
-        StoredRow row = new StoredRow(id, Lane.of(BRANCH, message), message);
+        StoredRow row = new StoredRow(id, Lane.of(BRANCH, message, true), message);
         table.put(id, row);
         key.isLocked = true;
         boolean commits = random.nextInt(8) > 0;
@@ -266,7 +266,7 @@ final class RelayScenario {
                     bug == Bug.NEXT_INSTANCE_STARTS_BEFORE_THE_PREVIOUS_HAS_STOPPED ? new SharedRoster() : sharedRoster;
             this.store = new SimulatedMessageStore(table, roster, () -> tick);
             RelayWarnings warnings = new RelayWarnings(this::nanos);
-            this.dispatcher = new Dispatcher("test", this, Runnable::run, () -> {}, warnings, this::nanos);
+            this.dispatcher = new Dispatcher("test", this, Runnable::run, () -> {}, warnings);
             this.source = new LaneSource(
                     this,
                     new RelayContext(
@@ -420,7 +420,8 @@ final class RelayScenario {
         private void noteLostRepairs(Roster renewed) {
             for (Roster.Member member : renewed.lost()) {
                 for (StoredMessage message : retriedSinceRenewal) {
-                    if (!roster.text.contains(member.id()) && Lane.isIn(Lane.of(BRANCH, message), member.slots())) {
+                    if (!roster.text.contains(member.id())
+                            && Lane.isIn(Lane.of(BRANCH, message, true), member.slots())) {
                         keyOf(message).unrepaired.add(Long.parseLong(message.id()));
                     }
                 }

@@ -170,7 +170,7 @@ class ReleasedFormatTests {
 
     private static StoredRecords writeSlots() {
         return StoredRecords.of(OTHERS.stream()
-                .map(message -> Lane.of(COMMITTED, message))
+                .map(message -> Lane.of(COMMITTED, message, true))
                 .collect(Collectors.toMap(String::valueOf, lane -> Integer.toBinaryString(Lane.slotBit(lane)))));
     }
 
@@ -188,7 +188,7 @@ class ReleasedFormatTests {
 
     private static List<Map.Entry<StoredMessage, MessageStore.State>> rowsInLaneOf(
             StoredMessage message, MessageTable table) throws Exception {
-        return table.rows(List.of(Lane.of(COMMITTED, message)), 100).stream()
+        return table.rows(List.of(Lane.of(COMMITTED, message, true)), 100).stream()
                 .map(row -> Map.entry(MessageLines.message(row.content()), row.state()))
                 .toList();
     }
@@ -198,7 +198,7 @@ class ReleasedFormatTests {
     }
 
     private static MessageTable table(DataSource database) {
-        return new MessageTable(PARTICIPANT, new JdbcLocalTransactions(database), TestTimeout.LIMIT);
+        return new MessageTable(PARTICIPANT, new JdbcLocalTransactions(database), TestTimeout.LIMIT, true);
     }
 
     private static String script(String name) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ordered messages that are pending under another application name. */
+/** Messages that are pending under another application name. */
 @Tag("database")
 class RenamedApplicationIT extends RelayFixture {
 
@@ -63,8 +63,7 @@ class RenamedApplicationIT extends RelayFixture {
     private void monitorAs(String participant, boolean ordered) {
         MessageTables tables = new MessageTables(
                 new OutboxTable(participant, transactions, TestTimeout.LIMIT),
-                new MessageTable(participant, transactions, TestTimeout.LIMIT),
-                ordered);
+                new MessageTable(participant, transactions, TestTimeout.LIMIT, ordered));
         new MessageRelay("shop@host-2:7", tables, message -> {}, RETRY_INTERVAL, () -> 0, random).monitor();
     }
 

@@ -94,8 +94,7 @@ class UnansweredRequestsIT extends RelayFixture {
         Relay(MessageSender sender) {
             MessageTables tables = new MessageTables(
                     new OutboxTable("messages", transactions, TestTimeout.LIMIT),
-                    new MessageTable("messages", transactions, TestTimeout.LIMIT),
-                    true);
+                    new MessageTable("messages", transactions, TestTimeout.LIMIT, true));
             MessageRelay relay =
                     new MessageRelay("relay", tables, sender, Duration.ofSeconds(10), () -> virtualNanos, random);
             this.run = relay.start(Runnable::run);
@@ -107,7 +106,7 @@ class UnansweredRequestsIT extends RelayFixture {
             transactions
                     .inTransaction(connection -> {
                         for (String value : values) {
-                            var unused = messages.add(connection, id -> message(id, value));
+                            var unused = messages.add(id -> message(id, value));
                         }
                         messages.write(connection);
                         return messages;

@@ -70,7 +70,7 @@ class MySqlDriversIT {
         "mariadb, &connectionTimeZone=UTC&preserveInstants=true&pureLocalDateTime=false",
         "mariadb, &connectionTimeZone=America/New_York&preserveInstants=true&forceConnectionTimeZoneToSession=false"
     })
-    void messageIsClaimedAtAnyTimeOfTheYear(String driver, String options) throws Exception {
+    void messageIsFoundAtAnyTimeOfTheYear(String driver, String options) throws Exception {
         for (String protocol : List.of("&useServerPrepStmts=false", "&useServerPrepStmts=true")) {
             try (HikariDataSource pool = pool(driver, options + protocol)) {
                 OutboxTable outbox = new OutboxTable("stock", new JdbcLocalTransactions(pool), TestTimeout.LIMIT);
@@ -79,8 +79,14 @@ class MySqlDriversIT {
 
                     List<OutboxTable.Entry> entries = outbox.oldestHeads(1);
 
-                    assertThat(outbox.claim(entries)).as(time + protocol).hasSize(1);
-                    assertThat(entries.get(0).updatedAt()).isEqualTo(Instant.parse(time + "Z"));
+                    Instant updated = entries.get(0).updatedAt();
+                    assertThat(outbox.headsAfter(updated.minusMillis(1), 1))
+                            .as(time + protocol)
+                            .hasSize(1);
+                    assertThat(outbox.headsAfter(updated, 1))
+                            .as(time + protocol)
+                            .isEmpty();
+                    assertThat(updated).isEqualTo(Instant.parse(time + "Z"));
                 }
             }
         }

@@ -4,6 +4,7 @@ import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
+import io.distlock.txn.autoconfigure.manager.EndedTransaction;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
@@ -37,7 +38,10 @@ final class MessageRecorder implements TransactionalMessages {
     public String send(OutgoingMessage message) {
         String id = "recorded-" + ids.incrementAndGet();
         Optional<Transaction> distributed = RunningTry.current().or(this::distributedTransaction);
-        if (distributed.isPresent()) {
+        if (EndedTransaction.isCurrent()) {
+            recorded.add(id, message);
+            recorded.commit(id);
+        } else if (distributed.isPresent()) {
             addTo(distributed.get(), id, message);
         } else {
             addToLocalTransaction(id, message);
@@ -55,7 +59,7 @@ final class MessageRecorder implements TransactionalMessages {
 
     private void addTo(Transaction transaction, String id, OutgoingMessage message) {
         if (ThreadTransaction.isEnding(transaction)) {
-            throw new IllegalStateException("The transaction has already completed and accepts no more messages");
+            throw new IllegalStateException("The transaction is completing and accepts no more messages");
         }
         recorded.add(id, message);
         var unused = transaction.completion().whenComplete((outcome, failure) -> {
@@ -75,11 +79,9 @@ final class MessageRecorder implements TransactionalMessages {
     }
 
     private void addToLocalTransaction(String id, OutgoingMessage message) {
-        if (!TransactionSynchronizationManager.isActualTransactionActive()
-                || !TransactionSynchronizationManager.isSynchronizationActive()) {
+        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalStateException(
-                    "A transactional message needs an open transaction. Add @DistributedTransaction or @Transactional, and send before"
-                            + " the commit");
+                    "A transactional message needs an open transaction. Add @DistributedTransaction or @Transactional");
         }
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw new IllegalStateException("A read-only transaction cannot store a message");

@@ -22,6 +22,8 @@ import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.transaction.AfterTransaction;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** An application that enables messages, without a broker or its library. */
 @Tag("slow")
@@ -117,6 +119,22 @@ class RecordMessagesTests {
             in.distributed(() -> in.plain(work));
 
             assertThat(messages.committed()).containsExactly(message("before"), message("before"));
+        }
+
+        @Test
+        void messageOfAListenerIsCommitted() {
+            Runnable work =
+                    () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            send("late");
+                        }
+                    });
+
+            in.plain(work);
+            in.distributed(work);
+
+            assertThat(messages.committed()).containsExactly(message("late"), message("late"));
         }
 
         private void send(String text) {

@@ -50,8 +50,7 @@ public record Aged(List<String> databases) implements Subject {
         Map<String, Callable<Result>> cases = new LinkedHashMap<>();
         cases.put("messages-ordered-few", new LongSnapshot(true, true));
         cases.put("messages-ordered-many", new LongSnapshot(true, false));
-        cases.put("messages-unordered-few", new LongSnapshot(false, true));
-        cases.put("messages-unordered-many", new LongSnapshot(false, false));
+        cases.put("messages-unordered", new LongSnapshot(false, true));
         cases.put("listing", new EmptyContainers());
         databases.forEach(database -> cases.put("cleanup-" + database, new ExpiredRequests(database)));
         return cases;

@@ -53,7 +53,7 @@ final class Database implements AutoCloseable {
         return new JdbcLocalTransactions(pool);
     }
 
-    /** Commits each statement by itself, as the starter does for the ordered format. */
+    /** Commits each statement by itself, as the starter does for messages. */
     LocalTransactions singleStatements() {
         return new LocalTransactions() {
             @Override

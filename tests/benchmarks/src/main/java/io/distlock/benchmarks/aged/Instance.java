@@ -35,8 +35,7 @@ final class Instance {
         transactions = database.transactions();
         MessageTables tables = new MessageTables(
                 new OutboxTable("messages", transactions, TIMEOUT),
-                new MessageTable("messages", database.singleStatements(), TIMEOUT),
-                isOrdered);
+                new MessageTable("messages", database.singleStatements(), TIMEOUT, isOrdered));
         relay = new MessageRelay("shop", tables, broker, RETRY_INTERVAL, System::nanoTime, random);
         participant = new MessageParticipant(tables, relay);
         run = relay.start(threads);
@@ -56,7 +55,7 @@ final class Instance {
                 Map.of(StoredMessage.KEY, "order-" + key, Arrivals.NUMBER, Integer.toString(number), "value", PAYLOAD);
         LocalMessages messages = participant.local(UnaryOperator.identity(), random);
         transactions.inTransaction(connection -> {
-            String added = messages.add(connection, id -> new StoredMessage(id, "kafka", "template", "orders", fields));
+            String added = messages.add(id -> new StoredMessage(id, "kafka", "template", "orders", fields));
             messages.write(connection);
             return added;
         });

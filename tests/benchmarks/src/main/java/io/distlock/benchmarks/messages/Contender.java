@@ -42,8 +42,7 @@ enum Contender {
                                 .properties(
                                         "distlock.store=memory",
                                         "distlock.txn.log.type=jdbc",
-                                        "distlock.txn.messages.enabled=true",
-                                        "distlock.txn.messages.ordered=true");
+                                        "distlock.txn.messages.enabled=true");
                     case MODULITH, BLOCKING_MODULITH ->
                         Applications.without(Checkout.class, DISTLOCK_PACKAGE)
                                 .sources(ModulithOutbox.class)

@@ -126,8 +126,7 @@ public final class RocketMessages implements Subject {
                         "rocketmq.producer.send-message-timeout=30000",
                         "distlock.store=memory",
                         "distlock.txn.log.type=jdbc",
-                        "distlock.txn.messages.enabled=true",
-                        "distlock.txn.messages.ordered=true")
+                        "distlock.txn.messages.enabled=true")
                 .run();
     }
 }

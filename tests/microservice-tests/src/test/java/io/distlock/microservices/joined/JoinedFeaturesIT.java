@@ -171,12 +171,12 @@ class JoinedFeaturesIT {
         private void assertOutcome(List<String> rows, List<String> messages) {
             cluster.awaitNothingPrepared();
             Cluster.eventually(() -> assertThat(cluster.jdbc(service)
-                            .sql("SELECT state FROM distlock_txn_branch WHERE state IN ('TRIED', 'SENDING')")
+                            .sql("SELECT branch FROM distlock_txn_branch WHERE state = 'TRIED' UNION ALL SELECT branch FROM distlock_txn_message")
                             .query()
                             .listOfRows())
                     .isEmpty());
             assertThat(rows()).containsExactlyInAnyOrderElementsOf(rows);
-            assertThat(suffixes(bean(RecordingBroker.class).topics())).isEqualTo(messages);
+            assertThat(suffixes(bean(RecordingBroker.class).topics())).containsExactlyInAnyOrderElementsOf(messages);
         }
 
         private List<String> rows() {

@@ -53,7 +53,7 @@ class RoundTripsIT {
                 target,
                 "spring.datasource.url=" + cluster.url(service) + RecordingSockets.URL_PARAMETERS,
                 "distlock.txn.messages.enabled=true",
-                "distlock.txn.messages.ordered=true",
+                
                 "distlock.txn.recovery.interval=1h");
     }
 

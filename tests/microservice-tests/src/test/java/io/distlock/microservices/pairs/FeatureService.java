@@ -86,7 +86,8 @@ final class FeatureService {
     /** Waits until no step and no message is pending, so that what is missing cannot arrive later. */
     void awaitBranches() {
         Cluster.eventually(() -> assertThat(database.sql(
-                                "SELECT participant, state FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')")
+                                "SELECT participant, state FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')"
+ + " UNION ALL SELECT participant, 'SENDING' FROM distlock_txn_message")
                         .query()
                         .listOfRows())
                 .isEmpty());

@@ -21,6 +21,7 @@ import io.distlock.txn.autoconfigure.ServiceDatabase;
 import io.distlock.txn.messaging.RabbitMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -66,7 +67,7 @@ class ReleasedClusterFormatTests {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void messageIsDelivered(int format) throws Exception {
-        StoredRecords released = StoredRecords.released(format, "message-with-cluster-h2", () -> write(format));
+        StoredRecords released = StoredRecords.released(format, "message-with-cluster-h2", this::write);
         assertThat(released.about("\"cluster\":\"blue /\"").lines()).hasSize(1);
         ServiceDatabase database = emptyDatabase();
         SqlRecords.load(database.dataSource(), released);
@@ -76,26 +77,24 @@ class ReleasedClusterFormatTests {
                                 ? "UPDATE distlock_txn_branch SET updated_at = '2001-01-01'"
                                 : "UPDATE distlock_txn_message SET retry_at = '2001-01-01'");
 
-        instance(database, format, "1s").run(context -> awaitDelivery(database, format));
+        instance(database, "1s").run(context -> awaitDelivery(database));
 
         verify(channel, atLeastOnce()).basicPublish(eq("shop"), eq("placed"), eq(true), any(), eq("ü".getBytes(UTF_8)));
     }
 
     /** The first delivery identifies the cluster. */
-    private StoredRecords write(int format) {
+    private StoredRecords write() {
         ServiceDatabase database = emptyDatabase();
         CompletableFuture<StoredRecords> written = new CompletableFuture<>();
-        instance(database, format, "1h").run(context -> {
+        instance(database, "1h").run(context -> {
             send(context, "first");
-            awaitDelivery(database, format);
+            awaitDelivery(database);
             brokerIsDown = true;
             send(context, "ü");
             String script = SqlScript.read(TransactionalMessages.class, "/io/distlock/txn/message-h2.sql");
             written.complete(await().atMost(TestTimeout.LIMIT)
                     .until(
-                            () -> format == 1
-                                    ? database.branches()
-                                    : SqlRecords.of(script, database.dataSource(), TABLE),
+                            () -> SqlRecords.of(script, database.dataSource(), TABLE),
                             records ->
                                     !records.about("RabbitMQ is down").lines().isEmpty()));
         });
@@ -110,19 +109,18 @@ class ReleasedClusterFormatTests {
                         context.getBean(TransactionalMessages.class).send(RabbitMessage.of("shop", "placed", text)));
     }
 
-    private static void awaitDelivery(ServiceDatabase database, int format) {
-        String pending = format == 1 ? "distlock_txn_branch WHERE state = 'SENDING'" : TABLE;
-        await().atMost(TestTimeout.LIMIT)
-                .untilAsserted(() -> assertThat(database.jdbc().queryForList("SELECT * FROM " + pending))
-                        .isEmpty());
+    private static void awaitDelivery(ServiceDatabase database) {
+        for (String pending : List.of("distlock_txn_branch WHERE state = 'SENDING'", TABLE)) {
+            await().atMost(TestTimeout.LIMIT)
+                    .untilAsserted(() -> assertThat(database.jdbc().queryForList("SELECT * FROM " + pending))
+                            .isEmpty());
+        }
     }
 
-    private ApplicationContextRunner instance(ServiceDatabase database, int format, String retryInterval) {
+    private ApplicationContextRunner instance(ServiceDatabase database, String retryInterval) {
         return database.instance()
                 .withPropertyValues(
-                        "distlock.txn.messages.enabled=true",
-                        "distlock.txn.messages.ordered=" + (format == 2),
-                        "distlock.txn.messages.retry-interval=" + retryInterval)
+                        "distlock.txn.messages.enabled=true", "distlock.txn.messages.retry-interval=" + retryInterval)
                 .withBean("rabbitTemplate", RabbitTemplate.class, () -> new RabbitTemplate(connections));
     }
 

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -65,8 +66,8 @@ import org.springframework.messaging.support.GenericMessage;
 import org.springframework.transaction.support.TransactionOperations;
 
 /**
- * The service log and the messages of a released version that crashed after a decision: the current version recovers and delivers them, and
- * writes the same. No broker is contacted.
+ * The service log and the messages of a released version that crashed after a decision: the current version recovers and delivers them. It
+ * writes the same log, and the same message lines to another table. No broker is contacted.
  */
 @ParameterizedClass
 @MethodSource("formats")
@@ -75,6 +76,7 @@ class ReleasedFormatIT {
 
     private static final Pattern FIELDS = Pattern.compile("(?<=\"fields\":\\{)[^}]*");
     private static final Pattern BYTES = Pattern.compile("(\"(?:header[0-9]+[.]value|properties)\":\")([^\"]*)");
+    private static final Pattern MESSAGE_LINE = Pattern.compile("\\{\"id\":.*?}}", Pattern.DOTALL);
     private static final String ERROR_TEXT = "(?<=\"lastError\":\")[^\"]+";
     private static final String MILLIS_LEFT = "[0-9]+(?=\\)$)";
     private static final String MESSAGE_ID = "[0-9a-f]{16}-[0-9a-f]{16}-[0-9]+:.+";
@@ -115,7 +117,11 @@ class ReleasedFormatIT {
 
     @Test
     void currentVersionWritesTheSame() {
-        assertThat(form(write())).containsExactlyElementsOf(form(released));
+        StoredRecords current = write();
+
+        assertThat(form(current.about("distlock_txn_service")))
+                .containsExactlyElementsOf(form(released.about("distlock_txn_service")));
+        assertThat(messageLines(current)).hasSize(4).containsExactlyInAnyOrderElementsOf(messageLines(released));
     }
 
     @ParameterizedTest
@@ -132,9 +138,7 @@ class ReleasedFormatIT {
                     assertThat(context).hasNotFailed();
                     awaitNone(database, "distlock_txn_branch WHERE state <> 'CONFIRMED'");
                     awaitNone(database, "distlock_txn_service_decision");
-                    if (ordered) { // the relay has moved messages to this table
-                        awaitNone(database, "distlock_txn_message");
-                    }
+                    awaitNone(database, "distlock_txn_message");
                 });
 
         assertThat(kafka.stream().map(ReleasedFormatIT::describe).distinct())
@@ -159,15 +163,17 @@ class ReleasedFormatIT {
             commit(context, () -> messages.send(KafkaMessage.of("delivered", "1", "earlier")));
             awaitNone(database, "distlock_txn_branch WHERE state <> 'CONFIRMED'");
             awaitNone(database, "distlock_txn_service_decision");
+            awaitNone(database, "distlock_txn_message");
 
             kafkaIsDown = true;
             context.getBean(TransactionOperations.class)
                     .executeWithoutResult(status -> messages.send(KafkaMessage.of("retried", "2", "failed once")));
-            awaitNone(database, "distlock_txn_branch WHERE arguments LIKE '%\"attempts\":0%'");
+            awaitNone(database, "distlock_txn_message WHERE attempts = 0");
             kafkaIsDown = false;
 
-            afterDecision = () ->
-                    written.complete(database.log().with(database.branches().lines()));
+            afterDecision = () -> written.complete(database.log()
+                    .with(SqlRecords.of("", database.dataSource(), "distlock_txn_message")
+                            .lines()));
             commit(context, () -> sendEveryField(messages));
         });
         afterDecision = () -> {};
@@ -220,6 +226,13 @@ class ReleasedFormatIT {
                                 field.group(1) + new String(Base64.getDecoder().decode(field.group(2)), ISO_8859_1))))
                 .toList();
         return new StoredRecords(records.writtenMillis(), lines).form(ERROR_TEXT, MILLIS_LEFT);
+    }
+
+    private static List<String> messageLines(StoredRecords records) {
+        return form(records).stream()
+                .flatMap(line -> MESSAGE_LINE.matcher(line).results())
+                .map(MatchResult::group)
+                .toList();
     }
 
     private static String describe(ProducerRecord<byte[], byte[]> record) {

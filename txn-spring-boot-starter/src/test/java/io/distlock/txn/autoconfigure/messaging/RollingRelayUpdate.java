@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * A released and a current instance relay one ordered outbox, and take over each other's keys. Only {@code tests/compatibility/released}
+ * A released and a current instance relay one outbox, and take over each other's messages. Only {@code tests/compatibility/released}
  * runs it; workers whose names begin with {@code old} use the released build.
  */
 @Tag("database")
@@ -30,6 +30,7 @@ class RollingRelayUpdate {
     private DatabaseServer server;
     private JdbcTemplate jdbc;
     private int commands;
+    private List<String> releasedSettings = List.of("distlock.txn.messages.ordered=true");
 
     private record Delivery(String relay, String key, String body) {}
 
@@ -65,6 +66,37 @@ class RollingRelayUpdate {
         Relay downgraded = launch("old-relay-2");
         downgraded.awaitReady();
         assertTakesOver(downgraded);
+    }
+
+    /** The released instance has its default settings, so it writes format 1, and finds the other table only once that exists. */
+    @Test
+    void messagesOfBothFormatsSurviveAnUpdateAndItsRollback() {
+        releasedSettings = List.of();
+        Relay old = launch("old-relay-1");
+        old.awaitReady();
+        old.store();
+        Relay current = launch("new-relay-1");
+        current.awaitReady();
+        for (int round = 0; round < 3; round++) {
+            current.store();
+            old.store();
+        }
+        awaitAllDelivered();
+
+        killWithBacklog(old, old);
+        current.store();
+        awaitAllDelivered();
+
+        killWithBacklog(current, current);
+        launch("old-relay-2").awaitReady();
+        awaitAllDelivered();
+    }
+
+    private void awaitAllDelivered() {
+        await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(deliveries().stream()
+                        .map(delivery -> List.of(delivery.key(), delivery.body()))
+                        .distinct())
+                .hasSize(stored.size() * RelayWorker.KEYS));
     }
 
     /** Stores messages until the instances share the keys, so that each has delivered a message of the other. */
@@ -144,8 +176,10 @@ class RollingRelayUpdate {
                 "logging.level.io.distlock.txn=warn",
                 "distlock.initialize-schema=always",
                 "distlock.txn.log.type=jdbc",
-                "distlock.txn.messages.enabled=true",
-                "distlock.txn.messages.ordered=true"));
+                "distlock.txn.messages.enabled=true"));
+        if (name.startsWith("old")) {
+            properties.addAll(releasedSettings);
+        }
         if (DatabaseServer.isPostgres()) {
             properties.add("spring.datasource.username=postgres");
         }

@@ -35,7 +35,6 @@ class RollingRocketUpdate {
                 WorkerProcess old = WorkerProcess.launch(
                         "old-relay-rocket", RelayWorker.class, List.of(), properties(server, isOrdered))) {
             JdbcTemplate jdbc = new JdbcTemplate(server.dataSource());
-            String table = isOrdered ? "distlock_txn_message" : "distlock_txn_branch";
             assertThat(old.await("ready", "relay").value("released")).isEqualTo("true");
 
             try (ConfigurableApplicationContext current = new SpringApplicationBuilder(
@@ -46,7 +45,7 @@ class RollingRocketUpdate {
                 Outbox outbox = current.getBean(Outbox.class);
                 outbox.stop();
                 List<String> ids = List.of(send(current), send(current));
-                await().atMost(TestTimeout.LIMIT).until(() -> jdbc.queryForList("SELECT * FROM " + table)
+                await().atMost(TestTimeout.LIMIT).until(() -> jdbc.queryForList("SELECT * FROM distlock_txn_message")
                         .toString()
                         .contains("The library for 'rocket' is not on the class path"));
 

@@ -153,7 +153,8 @@ public final class MicroservicesDemo {
     /** Whether a refund or an event is outstanding. */
     private boolean hasOpenBranches() {
         return !orderDatabase
-                .sql("SELECT 1 FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')")
+                .sql("SELECT 1 FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')"
+ + " UNION ALL SELECT 1 FROM distlock_txn_message")
                 .query()
                 .listOfRows()
                 .isEmpty();

@@ -34,6 +34,7 @@ public final class ThreadTransaction {
     private int sentMessages;
     private int withdrawnMessages;
     private boolean ending;
+    private boolean hasOutcome;
     private boolean isPlainJta;
     private boolean isRolledBack;
 
@@ -102,6 +103,11 @@ public final class ThreadTransaction {
     /** Whether the thread's current work commits later than it would without a distributed transaction. */
     public boolean defersCommits() {
         return !isPlainJta && !ending && !RunningStep.isActive() && !isBypassed();
+    }
+
+    /** Whether it has committed or rolled back, so that the thread only runs its callbacks. */
+    public boolean hasOutcome() {
+        return hasOutcome;
     }
 
     /** Whether the thread is in a local transaction that is independent of this one. */
@@ -213,6 +219,7 @@ public final class ThreadTransaction {
             joined().forEach(JoinedResource::beforeVotes);
         }
         Outcome outcome = complete(commit);
+        hasOutcome = true;
         if (outcome instanceof Outcome.Committed) {
             joined().forEach(JoinedResource::committed);
         }

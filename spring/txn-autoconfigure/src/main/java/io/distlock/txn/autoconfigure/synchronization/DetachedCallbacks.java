@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
@@ -17,6 +18,8 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
  * producer, and their thread-local values. Confined to one thread at a time.
  */
 public final class DetachedCallbacks {
+
+    private static final ThreadLocal<@Nullable DetachedCallbacks> RUNNING = new ThreadLocal<>();
 
     private final List<TransactionSynchronization> synchronizations;
     private final CallbackThreadLocals threadLocals;
@@ -43,6 +46,11 @@ public final class DetachedCallbacks {
     public static DetachedCallbacks of(
             List<TransactionSynchronization> synchronizations, TransactionProblems problems) {
         return new DetachedCallbacks(synchronizations, problems, false);
+    }
+
+    /** Whether this thread is calling such a callback. */
+    public static boolean areRunning() {
+        return RUNNING.get() != null;
     }
 
     public boolean isEmpty() {
@@ -119,9 +127,16 @@ public final class DetachedCallbacks {
     private void withResources(Runnable callback) {
         Map<Object, Object> others = unbind(resources.keySet());
         resources.forEach(TransactionSynchronizationManager::bindResource);
+        DetachedCallbacks outer = RUNNING.get();
+        RUNNING.set(this);
         try {
             threadLocals.apply(callback);
         } finally {
+            if (outer == null) {
+                RUNNING.remove();
+            } else {
+                RUNNING.set(outer);
+            }
             resources.keySet().retainAll(unbind(resources.keySet()).keySet());
             others.forEach(TransactionSynchronizationManager::bindResource);
         }

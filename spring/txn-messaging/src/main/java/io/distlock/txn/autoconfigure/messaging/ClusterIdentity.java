@@ -18,15 +18,12 @@ final class ClusterIdentity {
     private static final int NAME_LENGTH_MAX = 200;
 
     private final String kind;
-    private final String hint;
     private final Problems problems;
     private volatile @Nullable String name;
 
-    /** @param hint ends the warning */
-    ClusterIdentity(String kind, String hint, Problems problems) {
+    ClusterIdentity(String kind, Problems problems) {
         this.problems = problems;
         this.kind = kind;
-        this.hint = hint;
     }
 
     void set(@Nullable String reportedName) {
@@ -44,19 +41,18 @@ final class ClusterIdentity {
         return extended;
     }
 
-    /** Only warns, because the brokers also differ during a migration. */
-    void checkDelivered(StoredMessage message) {
+    /** Reports a message that was stored for another broker, before it is sent. Throws if that is rejected. */
+    void check(StoredMessage message, MessageProblem problem) {
         String own = name;
         String intended = message.fields().get(StoredMessage.CLUSTER);
         if (own != null && intended != null && !own.equals(intended)) {
             problems.report(
-                    MessageProblem.OTHER_CLUSTER,
+                    problem,
                     new Detail(Printable.of(message.id(), NAME_LENGTH_MAX)),
                     new Detail(Printable.of(message.template())),
                     kind,
                     Printable.of(intended, NAME_LENGTH_MAX),
-                    Printable.of(own, NAME_LENGTH_MAX),
-                    hint);
+                    Printable.of(own, NAME_LENGTH_MAX));
         }
     }
 }

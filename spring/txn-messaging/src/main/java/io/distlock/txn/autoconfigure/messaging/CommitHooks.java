@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.Ordered;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -18,6 +20,7 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -35,7 +38,8 @@ final class CommitHooks implements BeanPostProcessor {
     @SuppressWarnings("ThreadLocalUsage") // each application context has its own managers
     private final ThreadLocal<@Nullable Deque<Running>> running = new ThreadLocal<>();
 
-    private static final class Running {
+    /** As a synchronization, it precedes the application's callbacks, which Spring calls before it notifies a listener. */
+    private static final class Running implements TransactionSynchronization {
 
         private final DefaultTransactionStatus status;
 
@@ -47,6 +51,7 @@ final class CommitHooks implements BeanPostProcessor {
         private @Nullable Runnable afterNested;
         private boolean needsFlush;
         private boolean isCommitting;
+        private boolean hasEnded;
 
         Running(DefaultTransactionStatus status) {
             this.status = status;
@@ -68,6 +73,29 @@ final class CommitHooks implements BeanPostProcessor {
             }
             isCommitting = true;
             actions.values().forEach(Runnable::run);
+            // A distributed transaction would defer the synchronization, and knows its own outcome.
+            if (status.isNewSynchronization()
+                    && TransactionSynchronizationManager.isSynchronizationActive()
+                    && ThreadTransaction.current()
+                            .map(bound -> bound.isBypassed() || bound.hasOutcome())
+                            .orElse(true)) {
+                TransactionSynchronizationManager.registerSynchronization(this);
+            }
+        }
+
+        @Override
+        public int getOrder() {
+            return Ordered.HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void afterCommit() {
+            hasEnded = true;
+        }
+
+        @Override
+        public void afterCompletion(int outcome) {
+            hasEnded = true;
         }
     }
 
@@ -84,6 +112,21 @@ final class CommitHooks implements BeanPostProcessor {
     /** Whether the transaction of a connection belongs to a manager that reports its commits. */
     boolean observes(ConnectionHolder holder) {
         return of(holder) != null;
+    }
+
+    /** Whether the innermost observed transaction has committed or rolled back, and is calling its callbacks. */
+    boolean hasInnermostEnded() {
+        List<Running> transactions = transactions();
+        return !transactions.isEmpty() && transactions.get(0).hasEnded;
+    }
+
+    /** Whether the innermost observed transaction is a local one that is neither suspended nor has ended. */
+    boolean isInnermostOpen() {
+        List<Running> transactions = transactions();
+        return !transactions.isEmpty()
+                && !transactions.get(0).hasEnded
+                && transactions.get(0).holder != null
+                && TransactionSynchronizationManager.getResourceMap().containsValue(transactions.get(0).holder);
     }
 
     /** Returns the connection of the innermost transaction among these; empty if none is observed. */
@@ -198,6 +241,13 @@ final class CommitHooks implements BeanPostProcessor {
                 if (execution.equals(transaction.status)) {
                     transaction.runActions();
                 }
+            }
+        }
+
+        @Override
+        public void beforeRollback(TransactionExecution execution) {
+            for (Running transaction : transactions()) {
+                transaction.hasEnded |= execution.equals(transaction.status);
             }
         }
 

@@ -61,9 +61,10 @@ final class Customizations {
         return found;
     }
 
-    static void warnOfSkipped(Problems problems, String template, Set<String> skipped, String replacement) {
-        if (!skipped.isEmpty()) {
-            problems.report(MessageProblem.CUSTOMIZATION_SKIPPED, template, String.join(", ", skipped), replacement);
+    /** Throws if there are overrides, unless the application has accepted that they are skipped. */
+    static void reportOverrides(Problems problems, String template, Set<String> overrides, String replacement) {
+        if (!overrides.isEmpty()) {
+            problems.report(MessageProblem.CUSTOMIZATION_SKIPPED, template, String.join(", ", overrides), replacement);
         }
     }
 

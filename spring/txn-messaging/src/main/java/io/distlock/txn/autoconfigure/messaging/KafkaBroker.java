@@ -10,7 +10,6 @@ import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
@@ -90,11 +89,6 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
     @Override
     public Optional<Publication> start(StoredMessage message) {
         return Optional.of(senderOf(message).start(message));
-    }
-
-    @Override
-    public OptionalInt partitionOf(StoredMessage message) {
-        return senderOf(message).partitionOf(message);
     }
 
     /** An unknown topic is the cause of a timeout. Permissions can differ between instances. */

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import io.distlock.concurrent.ApplicationLoader;
 import io.distlock.concurrent.Waits;
 import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.messaging.MessageSender.Publication;
 import io.distlock.txn.messaging.StoredMessage;
 import java.time.Duration;
@@ -10,7 +11,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +29,6 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.springframework.kafka.core.ProducerFactory;
 
@@ -75,7 +74,7 @@ final class KafkaSender implements AutoCloseable {
             BiFunction<Map<String, Object>, ByteArraySerializer, Producer<byte[], byte[]>> producers,
             Executor opener,
             Problems problems) {
-        this.cluster = new ClusterIdentity("Kafka cluster", "", problems);
+        this.cluster = new ClusterIdentity("Kafka cluster", problems);
         this.original = original;
         this.producers = producers;
         this.opener = opener;
@@ -83,18 +82,6 @@ final class KafkaSender implements AutoCloseable {
 
     Publication start(StoredMessage message) {
         return new Attempt(session(), message).start();
-    }
-
-    /** As the default partitioner, which gives a record without a key to any partition that has a leader. Throws without metadata. */
-    OptionalInt partitionOf(StoredMessage message) {
-        Session current = session;
-        if (current == null || !current.producer.isDone()) {
-            return OptionalInt.empty();
-        }
-        ProducerRecord<byte[], byte[]> record = KafkaFields.toRecord(message.destination(), message.fields());
-        int count = Waits.join(current.producer).partitionsFor(record.topic()).size();
-        int hash = record.key() == null ? -1 : Utils.toPositive(Utils.murmur2(record.key()));
-        return OptionalInt.of(Objects.requireNonNullElse(record.partition(), hash % count));
     }
 
     /** The first call opens the producer in the background, because an instance can store messages without ever delivering one. */
@@ -149,15 +136,16 @@ final class KafkaSender implements AutoCloseable {
     /** A producer reveals the ID of its cluster only to its plugins. */
     private static final class ClusterAwareSerializer extends ByteArraySerializer implements ClusterResourceListener {
 
-        private final ClusterIdentity cluster;
+        private final Session session;
 
-        ClusterAwareSerializer(ClusterIdentity cluster) {
-            this.cluster = cluster;
+        ClusterAwareSerializer(Session session) {
+            this.session = session;
         }
 
         @Override
         public void onUpdate(ClusterResource resource) {
-            cluster.set(resource.clusterId());
+            session.cluster.set(resource.clusterId());
+            session.isIdentified = true;
         }
     }
 
@@ -170,6 +158,7 @@ final class KafkaSender implements AutoCloseable {
         private final long waitMillis;
         private final AtomicBoolean isClosed = new AtomicBoolean();
         private volatile long failedNanos;
+        private volatile boolean isIdentified;
 
         Session(Map<String, Object> source, ClusterIdentity cluster) {
             this.cluster = cluster;
@@ -185,7 +174,7 @@ final class KafkaSender implements AutoCloseable {
                             "The producer has not started within %d s".formatted(OPEN_TIMEOUT.toSeconds()))));
             try {
                 Producer<byte[], byte[]> opened =
-                        producers.apply(forDelivery(source), new ClusterAwareSerializer(cluster));
+                        producers.apply(forDelivery(source), new ClusterAwareSerializer(this));
                 if (!producer.complete(opened)) {
                     opened.close(Duration.ZERO);
                 }
@@ -258,15 +247,7 @@ final class KafkaSender implements AutoCloseable {
 
         @Override
         public Optional<Publication> follow(StoredMessage next) {
-            return startNext(next, true);
-        }
 
-        @Override
-        public Optional<Publication> queueBehind(StoredMessage next) {
-            return startNext(next, false);
-        }
-
-        private Optional<Publication> startNext(StoredMessage next, boolean dependsOnThis) {
             if (!next.template().equals(message.template())
                     || !Objects.equals(
                             next.fields().get(StoredMessage.PARTITION),
@@ -277,18 +258,21 @@ final class KafkaSender implements AutoCloseable {
                 if (!isQueued || hasFailed) {
                     return Optional.empty();
                 }
-                isFollowed |= dependsOnThis;
+                isFollowed = true;
             }
             return Optional.of(new Attempt(session, next).start());
         }
 
         private void send(Producer<byte[], byte[]> producer, long waitedMillis) {
+            if (message.fields().containsKey(StoredMessage.CLUSTER) && !mayReachCluster(producer, waitedMillis)) {
+                return;
+            }
             Thread caller = Thread.currentThread();
             AtomicBoolean isRefused = new AtomicBoolean();
             try {
                 var unused = producer.send(record, (metadata, failure) -> {
                     if (failure == null) {
-                        session.cluster.checkDelivered(message);
+
                         result.complete(null);
                     } else if (!Thread.currentThread().equals(caller)) {
                         failed(
@@ -310,6 +294,21 @@ final class KafkaSender implements AutoCloseable {
                     isQueued = true;
                 }
             }
+        }
+
+        /** Fails the record, or tries it again later, unless the producer is known to be connected to an acceptable cluster. */
+        private boolean mayReachCluster(Producer<byte[], byte[]> producer, long waitedMillis) {
+            try {
+                if (session.isIdentified) {
+                    session.cluster.check(message, MessageProblem.OTHER_CLUSTER);
+                    return true;
+                }
+                var unused = producer.partitionsFor(record.topic()); // requests metadata, and throws as a send would
+                refused(producer, new TimeoutException("The cluster has not identified itself"), waitedMillis);
+            } catch (RuntimeException e) {
+                refused(producer, e, waitedMillis);
+            }
+            return false;
         }
 
         /**

@@ -13,7 +13,7 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.core.RoutingKafkaTemplate;
 
-/** Warns once per template of what its messages skip, and of settings that defeat their order. Thread-safe. */
+/** Reports what the messages of a template skip, and settings that defeat their order. Thread-safe. */
 final class KafkaWarnings {
 
     private static final Set<String> TEMPLATE_METHODS = Set.of("send", "doSend", "getTheProducer");
@@ -46,11 +46,15 @@ final class KafkaWarnings {
         }
         Set<String> skipped = Customizations.overrides(template, methods);
         skipped.addAll(Customizations.overrides(factory, FACTORY_METHODS));
-        if (!factory.getPostProcessors().isEmpty()) {
-            skipped.add("the post processors of its producer factory");
-        }
-        Customizations.warnOfSkipped(
+        Customizations.reportOverrides(
                 problems, name, skipped, "a ProducerInterceptor or the configuration properties of the factory");
+        if (!factory.getPostProcessors().isEmpty()) {
+            problems.report(
+                    MessageProblem.SETTING_SKIPPED,
+                    name,
+                    "the post processors of its producer factory",
+                    "a ProducerInterceptor");
+        }
         inspected.add(new Route(name, factory));
     }
 

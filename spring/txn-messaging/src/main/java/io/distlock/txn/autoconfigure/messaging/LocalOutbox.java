@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.jdbc.DatabaseLocation;
+import io.distlock.txn.autoconfigure.manager.EndedTransaction;
 import io.distlock.txn.messaging.LocalMessages;
 import io.distlock.txn.messaging.StoredMessage;
 import java.sql.Connection;
@@ -23,7 +24,7 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Writes messages in the plain database transaction of the thread. Thread-safe. */
+/** Writes messages in the plain database transaction of the thread, or by themselves once a transaction has ended. Thread-safe. */
 final class LocalOutbox {
 
     private final MessageDatabase database;
@@ -38,26 +39,20 @@ final class LocalOutbox {
         this.hooks = hooks;
     }
 
-    static IllegalStateException tooLate() {
-        return new IllegalStateException(
-                "The transaction has already completed and accepts no more messages. Send from the transactional method or a plain"
-                        + " @EventListener: the message waits for the commit by itself");
-    }
-
     MessageDatabase database() {
         return database;
     }
 
     String add(Function<String, StoredMessage> serializer) {
-        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-            throw new IllegalStateException(
-                    "A transactional message needs a transaction. Add @DistributedTransaction, or @Transactional with the transaction manager"
-                            + " of the database, or use the template directly");
-        }
-        if (!TransactionSynchronizationManager.isSynchronizationActive()) {
-            throw tooLate();
-        }
         try {
+            if (followsTransaction()) {
+                return storeAlone(serializer);
+            }
+            if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+                throw new IllegalStateException(
+                        "A transactional message needs a transaction. Add @DistributedTransaction, or @Transactional with the transaction manager"
+                                + " of the database, or use the template directly");
+            }
             for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
                 if (known instanceof Completion completion) {
                     return completion.add(serializer);
@@ -69,8 +64,44 @@ final class LocalOutbox {
         }
     }
 
-    static DataAccessResourceFailureException notStored(SQLException e) {
+    static DataAccessResourceFailureException notStored(Exception e) {
         return new DataAccessResourceFailureException("The message cannot be stored: " + e.getMessage(), e);
+    }
+
+    /** Whether the thread runs a callback of a transaction that has ended, and has not begun another one there. */
+    private boolean followsTransaction() throws SQLException {
+        if (EndedTransaction.isCurrent()) {
+            return !TransactionSynchronizationManager.isSynchronizationActive() || !hooks.isInnermostOpen();
+        }
+        if (!hooks.hasInnermostEnded()) {
+            return false;
+        }
+        for (Object resource :
+                TransactionSynchronizationManager.getResourceMap().values()) {
+            if (resource instanceof ConnectionHolder holder && !hooks.observes(holder) && isInTransaction(holder)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** An exception would not do, because Spring only logs that of a listener. */
+    private String storeAlone(Function<String, StoredMessage> serializer) {
+        problems.report(MessageProblem.SENT_AFTER_TRANSACTION);
+        try {
+            return outbox.storeAlone(serializer);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw notStored(e);
+        }
+    }
+
+    private static boolean isInTransaction(ConnectionHolder holder) throws SQLException {
+        return holder.getConnectionHandle() != null && !holder.getConnection().getAutoCommit();
     }
 
     /** Compares locations instead of beans, because the transaction may reach the database through a router or proxy. */
@@ -83,9 +114,7 @@ final class LocalOutbox {
         List<ConnectionHolder> others = new ArrayList<>();
         for (Object resource :
                 TransactionSynchronizationManager.getResourceMap().values()) {
-            if (resource instanceof ConnectionHolder holder
-                    && holder.getConnectionHandle() != null
-                    && !holder.getConnection().getAutoCommit()) {
+            if (resource instanceof ConnectionHolder holder && isInTransaction(holder)) {
                 Optional<UnaryOperator<String>> names = database.namesOn(holder.getConnection());
                 if (names.isPresent()) {
                     reachable.put(holder, names.get());
@@ -174,8 +203,8 @@ final class LocalOutbox {
             this.withdrawal = withdrawal;
         }
 
-        String add(Function<String, StoredMessage> serializer) throws SQLException {
-            String id = messages.add(holder.getConnection(), serializer);
+        String add(Function<String, StoredMessage> serializer) {
+            String id = messages.add(serializer);
             if (awaitsWrite) {
                 withdrawal.add(id);
                 hooks.outsideNested(
@@ -228,7 +257,7 @@ final class LocalOutbox {
             messages.committed();
         }
 
-        /** Another {@code afterCommit} callback has sent a message, which the pool would roll back. Spring offers no way to reject it. */
+        /** Under a manager that is not observed, an {@code afterCommit} callback has sent a message, which the pool would roll back. */
         private void commitLateMessages() {
             try {
                 Connection connection = holder.getConnection();

@@ -7,7 +7,6 @@ import io.distlock.txn.messaging.StoredMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** The brokers whose libraries are on the class path. Thread-safe. */
 final class MessageBrokers implements MessageSender {
@@ -46,15 +45,6 @@ final class MessageBrokers implements MessageSender {
     @Override
     public Optional<Publication> start(StoredMessage message) {
         return brokerOf(message).start(message);
-    }
-
-    @Override
-    public OptionalInt partitionOf(StoredMessage message) {
-        try {
-            return brokerOf(message).partitionOf(message);
-        } catch (RuntimeException | LinkageError e) {
-            return OptionalInt.empty(); // the deliveries report a missing library, template or topic
-        }
     }
 
     @Override

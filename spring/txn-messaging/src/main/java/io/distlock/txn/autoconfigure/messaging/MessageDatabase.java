@@ -79,17 +79,14 @@ final class MessageDatabase implements AutoCloseable {
                         participant,
                         reserved.isPresent() ? new ReadCommittedTransactions(own()) : new JdbcLocalTransactions(own()),
                         timeout),
-                new MessageTable(participant, new SingleStatements(own()), timeout),
-                isOrdered);
+                new MessageTable(participant, new SingleStatements(own()), timeout, isOrdered));
     }
 
     /** Runs pending migrations, then creates or checks the tables. */
     void prepare(BranchTables tables, MessageTables stored) {
         DatabaseInitializers.run(beans);
         tables.add(own());
-        if (stored.isOrdered()) {
-            MessageSchema.prepare(own(), stored.messages(), tables.initialization());
-        }
+        MessageSchema.prepare(own(), stored.messages(), tables.initialization());
         if (reserved.isEmpty()) {
             beans.getBeanProvider(PoolLimits.class)
                     .ifAvailable(limits -> limits.leaveRoomForParticipants(application, ApplicationProblems.of(beans)));

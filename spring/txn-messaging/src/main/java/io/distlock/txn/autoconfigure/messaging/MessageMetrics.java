@@ -21,8 +21,7 @@ final class MessageMetrics implements MeterBinder {
         Gauge.builder(
                         "distlock.transaction.messages.pending",
                         () -> outbox.getObject().backlog().size())
-                .description(
-                        "Undelivered messages of this service; unordered ones count once per call; capped at 10,000")
+                .description("Undelivered messages of this service;  capped at 10,000")
                 .register(registry);
         TimeGauge.builder(
                         "distlock.transaction.messages.pending.age",

@@ -14,13 +14,13 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.dao.DataAccessResourceFailureException;
 
-/** Creates the tables of ordered messages if that is configured, and checks that they exist. Stateless. */
+/** Creates the tables of messages if that is configured, and checks that they exist. Stateless. */
 final class MessageSchema {
 
     private static final Log logger = LogFactory.getLog(MessageSchema.class);
     private static final String SCRIPT = "io/distlock/txn/message-%s.sql";
     private static final String PROBLEM =
-            "distlock.txn.messages.ordered=true needs the tables distlock_txn_message and distlock_txn_relay";
+            "Transactional messages need the tables distlock_txn_message and distlock_txn_relay";
 
     private MessageSchema() {}
 
@@ -34,8 +34,7 @@ final class MessageSchema {
                 TableSetup.run(SCRIPT, connection);
             }
         } catch (UnsupportedDatabaseException e) {
-            throw new TransactionConfigurationException(
-                    PROBLEM + ": " + e.getMessage(), "Use one of these databases, or remove the property.");
+            throw new TransactionConfigurationException(PROBLEM + ": " + e.getMessage(), "Use one of these databases.");
         } catch (SQLException e) {
             if (creates) {
                 throw new DataAccessResourceFailureException(

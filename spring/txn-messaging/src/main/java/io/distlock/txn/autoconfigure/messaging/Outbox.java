@@ -9,6 +9,7 @@ import io.distlock.txn.messaging.MessageParticipant;
 import io.distlock.txn.messaging.MessageRelay;
 import io.distlock.txn.messaging.MessageSender;
 import io.distlock.txn.messaging.MessageTables;
+import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.tcc.OutboxTable;
 import java.security.SecureRandom;
@@ -22,6 +23,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
@@ -57,7 +59,7 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
         this.relay = new MessageRelay(instance, tables, sender, retryInterval, System::nanoTime, random);
         relay.reportTo(problems);
         this.participant = new MessageParticipant(tables, relay);
-        this.isOrdered = tables.isOrdered();
+        this.isOrdered = tables.messages().isOrdered();
         this.prepared = SingletonSupplier.of(() -> {
             schema.run();
             return participant;
@@ -91,6 +93,11 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
     /** @param qualifier returns the name by which the transaction's connection reaches a table */
     LocalMessages localMessages(UnaryOperator<String> qualifier) {
         return participant.local(qualifier, random);
+    }
+
+    /** Stores a message through the relay's connections, and returns its id. */
+    String storeAlone(Function<String, StoredMessage> serializer) throws Exception {
+        return prepared.obtain().storeAlone(serializer, random);
     }
 
     OutboxTable.Backlog backlog() {

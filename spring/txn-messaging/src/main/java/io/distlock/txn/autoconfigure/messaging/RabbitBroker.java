@@ -95,7 +95,7 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
                             .formatted(name));
         }
         if (!inspectedTemplates.contains(name)) {
-            warnOfSkipped(name, template);
+            reportSkipped(name, template);
             inspectedTemplates.add(name);
         }
         Message converted = convert(template, message, id, context);
@@ -122,15 +122,18 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
         String exchange = message.destination();
         String routingKey = field(message, StoredMessage.ROUTING_KEY);
         RabbitSender sender = senderOf(templates.get(message.template()).getConnectionFactory());
-        boolean isRouted =
-                sender.publish(exchange, routingKey, mandatory, properties, base64.decode(field(message, BODY)));
-        if (!isRouted && !DelayedExchange.mayDelay(exchange, properties)) {
+        if (sender.publish(message, routingKey, mandatory, properties, base64.decode(field(message, BODY)))) {
+            return;
+        }
+        DelayedExchange.Type type = DelayedExchange.mayDelay(exchange, properties)
+                ? sender.typeOf(exchange)
+                : DelayedExchange.Type.ORDINARY;
+        if (type == DelayedExchange.Type.ORDINARY) {
             throw new RabbitRejectionException(
                     "The message is unroutable: no queue is bound to exchange '%s' for routing key '%s'"
                             .formatted(Printable.of(exchange), Printable.of(routingKey)));
         }
-        sender.cluster().checkDelivered(message);
-        if (!isRouted) {
+        if (type == DelayedExchange.Type.UNKNOWN) {
             problems.report(
                     MessageProblem.DELAYED_UNROUTABLE, Printable.of(exchange), new Detail(Printable.of(routingKey)));
         }
@@ -156,12 +159,13 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
     }
 
     /** The broker rejects a user ID other than that of the connection, and the instance that delivers can have another one. */
-    private void warnOfSkipped(String name, RabbitTemplate template) {
-        Set<String> skipped = Customizations.overrides(template, TEMPLATE_METHODS);
+    private void reportSkipped(String name, RabbitTemplate template) {
+        String replacement = "a before-publish post processor";
+        Customizations.reportOverrides(
+                problems, name, Customizations.overrides(template, TEMPLATE_METHODS), replacement);
         if (Customizations.read(template, "userIdExpression").isPresent()) {
-            skipped.add("its userIdExpression");
+            problems.report(MessageProblem.SETTING_SKIPPED, name, "its userIdExpression", replacement);
         }
-        Customizations.warnOfSkipped(problems, name, skipped, "a before-publish post processor");
     }
 
     private static MessagePropertiesConverter propertiesConverterOf(RabbitTemplate template) {

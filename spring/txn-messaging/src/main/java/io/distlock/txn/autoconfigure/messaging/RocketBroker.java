@@ -44,7 +44,7 @@ final class RocketBroker implements MessageBroker<RocketMessage> {
     RocketBroker(ConfigurableListableBeanFactory beans, MessageTables tables) {
         this.templates = new Templates<>(RocketMQTemplate.class, beans, TEMPLATE_REMEDY);
         this.tables = tables;
-        this.warnings = new RocketWarnings(tables.isOrdered(), ApplicationProblems.of(beans));
+        this.warnings = new RocketWarnings(tables.messages().isOrdered(), ApplicationProblems.of(beans));
     }
 
     @Override
@@ -106,7 +106,7 @@ final class RocketBroker implements MessageBroker<RocketMessage> {
         SendResult result;
         if (key == null) {
             result = producer.send(message, producer.getSendMsgTimeout());
-        } else if (tables.isOrdered()) {
+        } else if (tables.messages().isOrdered()) {
             result = sendInOrder(template, queuesOf(stored), message, key);
         } else {
             result = producer.send(message, template.getMessageQueueSelector(), key, producer.getSendMsgTimeout());

@@ -12,7 +12,7 @@ import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByRandom;
 import org.apache.rocketmq.spring.core.RocketMQTemplate;
 import org.springframework.util.ClassUtils;
 
-/** Warns once per template of what its messages skip, and of a selector that defeats their order. Thread-safe. */
+/** Reports what the messages of a template skip, and a selector that defeats their order. Thread-safe. */
 final class RocketWarnings {
 
     private static final Log logger = LogFactory.getLog(RocketWarnings.class);
@@ -33,7 +33,7 @@ final class RocketWarnings {
         if (inspected.contains(name)) {
             return;
         }
-        Customizations.warnOfSkipped(
+        Customizations.reportOverrides(
                 problems, name, Customizations.overrides(template, TEMPLATE_METHODS), "the message converter");
         List<String> hooks = ownHooksOf(template.getProducer());
         if (!hooks.isEmpty()) {

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
+import io.distlock.txn.autoconfigure.manager.EndedTransaction;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.tcc.RunningTry;
@@ -43,6 +44,9 @@ final class SpringTransactionalMessages implements TransactionalMessages {
     @Override
     public String send(OutgoingMessage message) {
         Function<String, StoredMessage> stored = id -> serializer.serialize(message, id);
+        if (EndedTransaction.isCurrent()) {
+            return local.add(stored);
+        }
         Optional<Transaction> ofTry = RunningTry.current();
         if (ofTry.isPresent()) {
             String id = add(ofTry.get(), stored, true);
@@ -60,7 +64,7 @@ final class SpringTransactionalMessages implements TransactionalMessages {
             return local.add(stored);
         }
         if (ThreadTransaction.isEnding(distributed.get())) {
-            throw LocalOutbox.tooLate();
+            throw new IllegalStateException("The transaction is completing and accepts no more messages");
         }
         ConnectionWork work = ConnectionWork.current();
         if (!participant.hasBranchOf(distributed.get())) {

@@ -11,10 +11,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether to provide the TransactionalMessages bean and deliver stored messages.
  * @param dataSource Name of the DataSource bean that stores messages. The only or primary one if not set.
  * @param connections Maximum number of database connections that are opened for messages, in addition to the application's pool.
- * @param retryInterval Time after which a failed delivery is first retried, and after which another instance takes over from a crashed one.
- *     At least one second.
+ * @param retryInterval Time after which a failed delivery is first retried. At least one second.
  * @param ordered Whether messages with the same destination and key are first delivered in order, across transactions, instances and
- *     failures. A duplicate can arrive after later messages. Selects a stored format with two more tables.
+ *     failures. A duplicate can arrive after later messages. If false, only the messages of one call wait for each other.
  */
 @ConfigurationProperties("distlock.txn.messages")
 public record TransactionalMessagesProperties(
@@ -22,7 +21,7 @@ public record TransactionalMessagesProperties(
         @Nullable String dataSource,
         @DefaultValue("4") int connections,
         @DefaultValue("10s") Duration retryInterval,
-        @DefaultValue("false") boolean ordered) {
+        @DefaultValue("true") boolean ordered) {
 
     public TransactionalMessagesProperties {
         if (connections < 1) {

@@ -219,7 +219,7 @@ class DecidingConnectionIT {
     @ParameterizedTest
     @MethodSource("modes")
     void messageIsNotSentIfTheWaitForTheSynchronousStandbyIsCancelled(String mode) {
-        instance(mode).withPropertyValues("distlock.txn.messages.ordered=false").run(context -> {
+        instance(mode).run(context -> {
             FutureTask<Boolean> purchase = new FutureTask<>(() -> {
                 send(context, "unreplicated", () -> insertPurchase(context));
                 return true;
@@ -355,7 +355,7 @@ class DecidingConnectionIT {
     private ApplicationContextRunner instance(String mode) {
         database.jdbc().execute("CREATE TABLE purchase (name VARCHAR(20))");
         return database.instance()
-                .withPropertyValues(mode, "distlock.txn.messages.enabled=true", "distlock.txn.messages.ordered=true")
+                .withPropertyValues(mode, "distlock.txn.messages.enabled=true")
                 .withBean(Broker.class, () -> broker);
     }
 

@@ -11,11 +11,14 @@ import static org.mockito.Mockito.when;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Return;
 import com.rabbitmq.client.ReturnCallback;
+import com.rabbitmq.client.ShutdownSignalException;
 import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.messaging.RabbitMessage;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -38,7 +41,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 class DelayedExchangeTests {
 
     @Test
-    void returnOfADelayedMessageIsLoggedOncePerExchange(CapturedOutput output) throws Exception {
+    void returnOfADelayedMessageIsLoggedOncePerExchangeOfUnknownType(CapturedOutput output) throws Exception {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
         beans.registerSingleton("template", new RabbitTemplate(returningMandatoryMessages()));
         Logger log = (Logger) LoggerFactory.getLogger("io.distlock");
@@ -47,13 +50,14 @@ class DelayedExchangeTests {
             send(broker, delayed("later"));
             send(broker, delayed("later"));
             send(broker, delayed("tomorrow"));
+            send(broker, delayed("plugin"));
             send(broker, delayed("silenced").withMandatory(false));
 
             assertThat(output.getAll())
                     .contains(MessageProblem.DELAYED_UNROUTABLE.tag())
                     .containsOnlyOnce("Exchange 'later'")
                     .containsOnlyOnce("Exchange 'tomorrow'")
-                    .doesNotContain("silenced");
+                    .doesNotContain("silenced", "plugin'");
             assertThatExceptionOfType(AmqpException.class)
                     .isThrownBy(() -> send(broker, RabbitMessage.of("later", "close", "unpaid")))
                     .withMessageContaining("unroutable");
@@ -83,6 +87,17 @@ class DelayedExchangeTests {
                 })
                 .when(channel)
                 .basicPublish(any(), any(), eq(true), any(), any(byte[].class));
+        when(channel.exchangeDeclare(any(), any(String.class), eq(true), eq(false), any()))
+                .thenAnswer(call -> {
+                    String text = call.getArgument(0).equals("plugin")
+                            ? "PRECONDITION_FAILED - inequivalent arg 'type' for exchange 'plugin' in vhost '/': received 'direct' but current is ''x-delayed-message''"
+                            : "ACCESS_REFUSED - configure access to exchange refused";
+                    throw new IOException(new ShutdownSignalException(
+                            false,
+                            false,
+                            new AMQP.Channel.Close.Builder().replyText(text).build(),
+                            channel));
+                });
         when(channel.waitForConfirms(anyLong())).thenReturn(true);
         com.rabbitmq.client.Connection delegate = mock(com.rabbitmq.client.Connection.class);
         when(delegate.openChannel()).thenReturn(Optional.of(channel));

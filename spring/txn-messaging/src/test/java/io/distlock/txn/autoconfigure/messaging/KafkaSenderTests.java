@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -45,8 +44,9 @@ class KafkaSenderTests {
         List<Callback> callbacks = new CopyOnWriteArrayList<>();
         StubProducer producer = new StubProducer(callbacks::add);
         Publication first = start(producer);
-        Optional<Publication> next = depends ? first.follow(MESSAGE) : first.queueBehind(MESSAGE);
-        assertThat(next).isPresent();
+        if (depends) {
+            assertThat(first.follow(MESSAGE)).isPresent();
+        }
 
         Waits.join(CompletableFuture.runAsync(
                 () -> callbacks.get(0).onCompletion(null, new RecordTooLargeException("too large")),

@@ -29,7 +29,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionOperations;
 
-/** The initiator's messages commit with its rows, in each connection mode and both stored formats. */
+/** The initiator's messages commit with its rows, in each connection mode with and without order. */
 @Tag("database")
 class MessagesWithDecisionIT {
 

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
@@ -31,6 +32,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.sql.PreparedStatement;
+import java.sql.Savepoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,6 +59,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -139,6 +143,75 @@ class OrderedMessagesIT {
     }
 
     @Test
+    void versionsOfALockedRowArriveInOrderByDefault() {
+        ServiceDatabase database = database();
+        instance(database).run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            Runnable update = () -> local(context, () -> {
+                jdbc.update(LOCK_ROW);
+                send(context, jdbc.queryForObject("SELECT pieces FROM ordered_stock", String.class));
+            });
+            List<CompletableFuture<Void>> threads =
+                    Stream.generate(CompletableFuture<Void>::new).limit(8).toList();
+
+            threads.forEach(
+                    done -> inBackground(done, () -> IntStream.range(0, 100).forEach(i -> update.run())));
+            threads.forEach(Waits::join);
+
+            await().atMost(TestTimeout.LIMIT)
+                    .until(() -> broker.delivered.stream().distinct().count() == 800);
+            assertThat(broker.delivered.stream()
+                            .distinct()
+                            .map(Integer::valueOf)
+                            .toList())
+                    .isSorted();
+        });
+    }
+
+    @Test
+    void messageOfAListenerOrCallbackIsDeliveredAfterAJpaCommit() {
+        instance(database()).run(context -> {
+            try (EntityManagerFactory factory = jpa(context)) {
+                transactionsOf(factory, context).executeWithoutResult(status -> {
+                    send(context, "first");
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            send(context, "callback");
+                        }
+
+                        @Override
+                        public void afterCompletion(int outcome) {
+                            transactionsOf(factory, context).executeWithoutResult(joined -> send(context, "listener"));
+                        }
+                    });
+                });
+            }
+
+            await().atMost(TestTimeout.LIMIT)
+                    .untilAsserted(() -> assertThat(broker.delivered.stream().distinct())
+                            .containsExactly("first", "callback", "listener"));
+        });
+    }
+
+    /** Only MySQL and MariaDB have a row that reveals it. */
+    @Test
+    void rollbackToASavepointOfTheConnectionFailsTheCommitWhereItIsSeen() {
+        instance(database()).run(context -> {
+            Throwable failure = catchThrowable(() -> local(context, () -> context.getBean(JdbcTemplate.class)
+                    .execute((ConnectionCallback<Boolean>) connection -> {
+                        Savepoint savepoint = connection.setSavepoint();
+                        send(context, "undone");
+                        connection.rollback(savepoint);
+                        return true;
+                    })));
+
+            assertThat(String.valueOf(failure))
+                    .contains(DatabaseServer.isPostgres() ? "null" : "set savepoints through Spring");
+        });
+    }
+
+    @Test
     void savepointsAroundTheFirstMessageAreNoRollback() {
         ServiceDatabase database = database();
         instance(database).run(context -> {
@@ -193,15 +266,8 @@ class OrderedMessagesIT {
     @Test
     void transactionThatWaitsInItsJpaFlushFollows() {
         instance(database()).run(context -> {
-            LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
-            jpa.setDataSource(context.getBean(DataSource.class));
-            jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-            jpa.setManagedTypes(PersistenceManagedTypes.of(Item.class.getName()));
-            jpa.afterPropertiesSet();
-            try (EntityManagerFactory factory = jpa.getObject()) {
-                JpaTransactionManager manager = new JpaTransactionManager(factory);
-                context.getBean(CommitHooks.class).postProcessBeforeInitialization(manager, "jpa");
-                TransactionTemplate template = new TransactionTemplate(manager);
+            try (EntityManagerFactory factory = jpa(context)) {
+                TransactionTemplate template = transactionsOf(factory, context);
 
                 assertWaiterFollows(
                         context,
@@ -432,6 +498,21 @@ class OrderedMessagesIT {
         assertThatExceptionOfType(PessimisticLockingFailureException.class).isThrownBy(() -> jdbc.update(lockOtherRow));
     }
 
+    private static EntityManagerFactory jpa(ApplicationContext context) {
+        LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
+        jpa.setDataSource(context.getBean(DataSource.class));
+        jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        jpa.setManagedTypes(PersistenceManagedTypes.of(Item.class.getName()));
+        jpa.afterPropertiesSet();
+        return jpa.getObject();
+    }
+
+    private static TransactionTemplate transactionsOf(EntityManagerFactory factory, ApplicationContext context) {
+        JpaTransactionManager manager = new JpaTransactionManager(factory);
+        context.getBean(CommitHooks.class).postProcessBeforeInitialization(manager, "jpa");
+        return new TransactionTemplate(manager);
+    }
+
     private void holdBack(ApplicationContext context) {
         broker.delivered.clear();
         broker.answer = new CompletableFuture<>();
@@ -493,7 +574,6 @@ class OrderedMessagesIT {
                 .withPropertyValues(
                         "distlock.txn.lock-wait=2m",
                         "distlock.txn.messages.enabled=true",
-                        "distlock.txn.messages.ordered=true",
                         "distlock.txn.messages.retry-interval=1h")
                 .withBean(Broker.class, () -> broker)
                 .withBean(TransactionEngineCustomizer.class, () -> new TransactionEngineCustomizer() {

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.Application;
 import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.RecordingBroker;
 import io.distlock.txn.messaging.KafkaMessage;
+import io.distlock.txn.messaging.MessageTable;
 import io.distlock.txn.messaging.TransactionalMessages;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
@@ -27,13 +26,11 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.h2.api.Trigger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -56,15 +53,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ExtendWith(OutputCaptureExtension.class)
 class PlainTransactionMessagesTests {
 
-    private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.distlock");
-
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     private final RecordingBroker broker = new RecordingBroker();
-
-    @AfterEach
-    void resetLog() {
-        LOG.setLevel(null);
-    }
 
     /** Repeats with new data sources, because their identity hashes decide the order of the thread's resources. */
     @Test
@@ -95,50 +85,15 @@ class PlainTransactionMessagesTests {
         runner(ordered).run(context -> {
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
             TransactionTemplate template = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-            String table = ordered ? "distlock_txn_message" : "distlock_txn_branch";
             jdbc.execute("CREATE TABLE written (characters INT)");
             jdbc.execute("CREATE TRIGGER count_writes AFTER INSERT, UPDATE ON %s FOR EACH ROW CALL '%s'"
-                    .formatted(table, WriteCounter.class.getName()));
+                    .formatted(MessageTable.NAME, WriteCounter.class.getName()));
             long payload = 1000 * 200;
 
             commit(template, () -> IntStream.range(0, 1000).forEach(i -> send(context, "x".repeat(200))));
 
             assertThat(jdbc.queryForObject("SELECT sum(characters) FROM written", Long.class))
                     .isBetween(payload, 30 * payload);
-        });
-    }
-
-    /** Only the messages of one row keep their order after a failure. */
-    @Test
-    void messagesThatCannotBeMergedBeforeTheCommitShareOneRow() {
-        runner(false).run(context -> {
-            TransactionTemplate unobserved =
-                    new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)));
-
-            commit(unobserved, () -> {
-                IntStream.range(0, 50).forEach(i -> send(context, "x".repeat(200) + i));
-
-                assertThat(context.getBean(JdbcTemplate.class).queryForList("SELECT 1 FROM distlock_txn_branch"))
-                        .hasSize(1);
-            });
-        });
-    }
-
-    @Test
-    void rewritingOneRowForManyMessagesIsReportedOnce(CapturedOutput output) {
-        LOG.setLevel(Level.WARN);
-        runner(false).run(context -> {
-            TransactionTemplate observed = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-            TransactionTemplate unobserved =
-                    new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)));
-            String warning = MessageProblem.REWRITTEN.tag();
-
-            commit(observed, () -> IntStream.range(0, 200).forEach(i -> send(context, "x".repeat(200))));
-            commit(unobserved, () -> IntStream.range(0, 50).forEach(i -> send(context, "x".repeat(200))));
-            assertThat(output).doesNotContain(warning);
-
-            commit(unobserved, () -> IntStream.range(0, 200).forEach(i -> send(context, "x".repeat(200))));
-            assertThat(output.getAll()).containsOnlyOnce(warning).contains("distlock.txn.messages.ordered=true");
         });
     }
 

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.mock;
@@ -23,8 +24,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.amqp.rabbit.connection.Connection;
 import org.springframework.amqp.rabbit.connection.ConnectionFactory;
@@ -38,7 +37,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class RabbitClusterTests {
 
-    private static final String WARNING = MessageProblem.OTHER_CLUSTER.tag();
+    private static final String WARNING = MessageProblem.OTHER_CLUSTER_NAME.tag();
 
     private final Logger log = (Logger) LoggerFactory.getLogger("io.distlock");
     private final CompletableFuture<Void> reachable = new CompletableFuture<>();
@@ -54,18 +53,27 @@ class RabbitClusterTests {
         reachable.complete(null);
     }
 
-    @ParameterizedTest
-    @CsvSource({"green, /", "blue, staging"})
-    void otherClusterOrVirtualHostIsReportedOnce(String name, String virtualHost, CapturedOutput output)
-            throws Exception {
+    @Test
+    void otherClusterNameIsReportedOnce(CapturedOutput output) throws Exception {
         reachable.complete(null);
         StoredMessage message = awaitIdentified(instance("blue", "/"));
-        RabbitBroker other = instance(name, virtualHost);
+        RabbitBroker other = instance("green", "/");
 
         other.send(message);
         other.send(message);
 
-        assertThat(output).containsOnlyOnce(WARNING).contains("'blue /'", "'%s %s'".formatted(name, virtualHost));
+        assertThat(output).containsOnlyOnce(WARNING).contains("'blue /'", "'green /'");
+    }
+
+    @Test
+    void otherVirtualHostIsRejected() throws Exception {
+        reachable.complete(null);
+        StoredMessage message = awaitIdentified(instance("blue", "/"));
+        RabbitBroker other = instance("blue", "staging");
+
+        assertThatRuntimeException()
+                .isThrownBy(() -> other.send(message))
+                .withMessageContainingAll(MessageProblem.OTHER_CLUSTER.tag(), "'blue /'", "'blue staging'");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.messaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.mockito.Mockito.mock;
 
 import ch.qos.logback.classic.Level;
@@ -111,31 +112,54 @@ class TemplateCustomizationTests {
     }
 
     @Test
-    void kafkaOverridesAndPostProcessorsShareOneWarning(CapturedOutput output) {
-        ProducerFactory<Object, Object> factory = new VaultFactory();
+    void kafkaOverridesAreRejectedEachTime() {
+        beans.registerSingleton("template", proxyOf(new PrefixingTemplate(new VaultFactory())));
+
+        for (int i = 0; i < 2; i++) {
+            assertThatRuntimeException()
+                    .isThrownBy(() -> store(KEYED))
+                    .withMessageContainingAll(
+                            MessageProblem.CUSTOMIZATION_SKIPPED.tag(),
+                            "PrefixingTemplate.send()",
+                            "VaultFactory.getProducerConfigs()");
+        }
+    }
+
+    @Test
+    void postProcessorsOnlyWarn(CapturedOutput output) {
+        ProducerFactory<Object, Object> factory = factory(Map.of());
         factory.addPostProcessor(producer -> producer);
-        beans.registerSingleton("template", proxyOf(new PrefixingTemplate(factory)));
+        beans.registerSingleton("template", new KafkaTemplate<>(factory));
 
         store(KEYED);
         store(KEYED);
 
         assertThat(output)
-                .containsOnlyOnce(MessageProblem.CUSTOMIZATION_SKIPPED.tag())
-                .contains("PrefixingTemplate.send()", "VaultFactory.getProducerConfigs()", "post processors");
+                .containsOnlyOnce(MessageProblem.SETTING_SKIPPED.tag())
+                .contains("post processors");
     }
 
     @Test
-    void rabbitOverridesAndUserIdShareOneWarning(CapturedOutput output) {
-        RabbitTemplate template = new WrappingTemplate();
+    void rabbitOverrideIsRejected() {
+        beans.registerSingleton("template", proxyOf(new WrappingTemplate()));
+
+        assertThatRuntimeException()
+                .isThrownBy(() -> store(PLACED))
+                .withMessageContainingAll(
+                        MessageProblem.CUSTOMIZATION_SKIPPED.tag(), "WrappingTemplate.convertMessageIfNecessary()");
+    }
+
+    @Test
+    void userIdExpressionOnlyWarns(CapturedOutput output) {
+        RabbitTemplate template = new RabbitTemplate(mock(ConnectionFactory.class));
         template.setUserIdExpressionString("'guest'");
         beans.registerSingleton("template", proxyOf(template));
 
         store(PLACED);
-        store(PLACED);
 
         assertThat(output)
-                .containsOnlyOnce(MessageProblem.CUSTOMIZATION_SKIPPED.tag())
-                .contains("WrappingTemplate.convertMessageIfNecessary()", "userIdExpression");
+                .containsOnlyOnce(MessageProblem.SETTING_SKIPPED.tag())
+                .contains("userIdExpression");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
@@ -28,11 +29,14 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -43,13 +47,14 @@ import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.transaction.KafkaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Which transaction a message follows, in every mode. A recording broker replaces Kafka, and gives all messages one key. */
 @ParameterizedClass
-@CsvSource({"WITHOUT_XA, false", "JTA, false", "JOINED, false", "WITHOUT_XA, true", "JOINED, true"})
+@CsvSource({"WITHOUT_XA, true", "JTA, true", "JOINED, true", "WITHOUT_XA, false"})
 @Tag("slow")
 class TransactionalMessagesTests {
 
@@ -180,10 +185,72 @@ class TransactionalMessagesTests {
     }
 
     @Test
-    void messageAfterADistributedCommitIsRejected() {
-        run(app -> assertThatIllegalStateException()
-                .isThrownBy(() -> app.distributed(() -> afterCommit(() -> app.send("late"))))
-                .withMessageContaining("already completed"));
+    void messageAfterADistributedCommitIsDelivered() {
+        run(app -> {
+            app.distributed(() -> afterCommit(() -> app.send("callback")));
+            app.distributed(() -> app.local(Propagation.REQUIRED, () -> afterCompletion(() -> app.send("listener"))));
+
+            app.assertDeliveredInAnyOrder("callback", "listener");
+        });
+    }
+
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void messageOfAnAfterCommitListenerIsDeliveredWithAWarning(CapturedOutput output) {
+        run(runner(mode).withBean(Listener.class), app -> {
+            app.local(Propagation.REQUIRED, () -> app.send("first"));
+            assertThat(output).doesNotContain(MessageProblem.SENT_AFTER_TRANSACTION.tag());
+
+            app.local(Propagation.REQUIRED, () -> app.context().publishEvent(new Event(() -> app.send("listener"))));
+
+            app.assertDeliveredInAnyOrder("first", "listener");
+            assertThat(output).contains(MessageProblem.SENT_AFTER_TRANSACTION.tag());
+        });
+    }
+
+    @Test
+    void messageOfAnAfterRollbackListenerIsDelivered() {
+        run(app -> {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> app.local(Propagation.REQUIRED, () -> {
+                        afterCompletion(() -> app.send("declined"));
+                        app.sendAndFail("placed");
+                    }));
+
+            app.assertDelivered("declined");
+        });
+    }
+
+    /** Without auto-commit, nothing would commit the connection again. */
+    @Test
+    void messageOfATransactionalMethodInAListenerIsDelivered() {
+        run(runner(mode.withoutJta()).withPropertyValues("spring.datasource.hikari.auto-commit=false"), app -> {
+            app.local(
+                    Propagation.REQUIRED,
+                    () -> afterCompletion(() -> app.local(Propagation.REQUIRED, () -> app.send("plain"))));
+            app.distributed(
+                    () -> afterCompletion(() -> app.local(Propagation.REQUIRED, () -> app.send("distributed"))));
+
+            app.assertDeliveredInAnyOrder("plain", "distributed");
+        });
+    }
+
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void newTransactionOfAListenerDecidesForItself(CapturedOutput output) {
+        run(app -> {
+            Runnable listener = () -> {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> app.local(Propagation.REQUIRES_NEW, () -> app.sendAndFail("rolled-back")));
+                app.local(Propagation.REQUIRES_NEW, () -> app.send("kept"));
+            };
+
+            app.local(Propagation.REQUIRED, () -> afterCompletion(listener));
+            app.distributed(() -> afterCompletion(listener));
+
+            app.assertDelivered("kept", "kept");
+            assertThat(output).doesNotContain(MessageProblem.SENT_AFTER_TRANSACTION.tag());
+        });
     }
 
     /** Without auto-commit, nothing else would commit the connection again. */
@@ -233,6 +300,7 @@ class TransactionalMessagesTests {
                         .isThrownBy(() -> app.local(Propagation.NESTED, () -> app.sendAndFail("nested")));
                 app.local(Propagation.NESTED, () -> app.send("b"));
             });
+            app.assertDelivered("a", "b");
             app.local(
                     Propagation.REQUIRED,
                     () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -344,6 +412,15 @@ class TransactionalMessagesTests {
         });
     }
 
+    private static void afterCompletion(Runnable callback) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                callback.run();
+            }
+        });
+    }
+
     private ApplicationContextRunner base(Mode selected) {
         return new ApplicationContextRunner()
                 .withUserConfiguration(Application.class)
@@ -420,8 +497,8 @@ class TransactionalMessagesTests {
             EVENTUALLY.until(
                     () -> jdbc().queryForList("SELECT 1 FROM distlock_txn_branch WHERE state IN ('TRIED', 'SENDING')")
                             .isEmpty());
-            EVENTUALLY.until(() -> !context.getBean(Outbox.class).isOrdered()
-                    || jdbc().queryForList("SELECT 1 FROM distlock_txn_message").isEmpty());
+            EVENTUALLY.until(() ->
+                    jdbc().queryForList("SELECT 1 FROM distlock_txn_message").isEmpty());
         }
     }
 
@@ -433,6 +510,16 @@ class TransactionalMessagesTests {
                 "org.springframework.boot.artemis.autoconfigure.ArtemisAutoConfiguration"
             })
     static class Application {}
+
+    record Event(Runnable reaction) {}
+
+    static class Listener {
+
+        @TransactionalEventListener
+        void afterCommit(Event event) {
+            event.reaction().run();
+        }
+    }
 
     @TccParticipant("steps")
     static class Steps {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -168,8 +169,8 @@ class RocketSerializationTests {
 
     @Test
     @SuppressWarnings("deprecation") // as applications register hooks
-    void hookOverrideAndRandomSelectorAreReported(CapturedOutput output) {
-        RocketMQTemplate template = register(new AuditingTemplate());
+    void hookAndRandomSelectorAreReported(CapturedOutput output) {
+        RocketMQTemplate template = register(new RocketMQTemplate());
         template.setMessageQueueSelector(new SelectMessageQueueByRandom());
         template.getProducer().getDefaultMQProducerImpl().registerSendMessageHook(new TenantHook());
 
@@ -177,9 +178,16 @@ class RocketSerializationTests {
 
         assertThat(output.getAll())
                 .containsOnlyOnce(MessageProblem.HOOK_WITHOUT_CONTEXT.tag())
-                .containsOnlyOnce(MessageProblem.CUSTOMIZATION_SKIPPED.tag())
                 .containsOnlyOnce(MessageProblem.ORDER_NOT_KEPT.tag())
-                .contains("TenantHook", "AuditingTemplate.syncSend()");
+                .contains("TenantHook");
+    }
+
+    @Test
+    void overrideIsRejected() {
+        var unused = register(new AuditingTemplate());
+
+        assertThatRuntimeException().isThrownBy(() -> delivered(TEA))
+                .withMessageContainingAll(MessageProblem.CUSTOMIZATION_SKIPPED.tag(), "AuditingTemplate.syncSend()");
     }
 
     @Test
@@ -241,7 +249,7 @@ class RocketSerializationTests {
         LocalTransactions unused = new JdbcLocalTransactions(new SimpleDriverDataSource());
         Duration timeout = Duration.ofSeconds(1);
         return new MessageTables(
-                new OutboxTable("messages", unused, timeout), new MessageTable("messages", unused, timeout), true);
+                new OutboxTable("messages", unused, timeout), new MessageTable("messages", unused, timeout, true));
     }
 
     private static final class RecordingProducer extends DefaultMQProducer {
