@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 enum Application {
     /** JPA, Flyway, OpenFeign and Redis locks. */
     ORDER("com.example.order.OrderApplication", "distlock-redis", "mybatis|druid"),
-    /** MyBatis, RestTemplate, database locks and ordered messages. */
+    /** MyBatis, RestTemplate and database locks. */
     STOCK(
             "com.example.stock.StockApplication",
             "distlock-jdbc",
