@@ -1,7 +1,7 @@
 package io.distlock.benchmarks;
 
-import io.distlock.benchmarks.aged.MessageDelay;
 import io.distlock.benchmarks.aged.Aged;
+import io.distlock.benchmarks.aged.MessageDelay;
 import io.distlock.benchmarks.faults.Faults;
 import io.distlock.benchmarks.lock.DatabaseLocks;
 import io.distlock.benchmarks.lock.LockedTransactions;

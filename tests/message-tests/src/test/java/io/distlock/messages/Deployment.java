@@ -70,7 +70,11 @@ final class Deployment implements AutoCloseable {
                                 .query()
                                 .listOfRows())
                         .isEmpty();
-                assertThat(database(service).sql("SELECT id FROM distlock_txn_message").query().listOfRows()).isEmpty();
+                assertThat(database(service)
+                                .sql("SELECT id FROM distlock_txn_message")
+                                .query()
+                                .listOfRows())
+                        .isEmpty();
             }
             assertThat(server.preparedTransactions()).isZero();
         });
@@ -80,7 +84,6 @@ final class Deployment implements AutoCloseable {
     public void close() {
         server.close();
     }
-
 
     private int port(String service) {
         return service.equals(ORDER) ? firstPort : firstPort + 1;

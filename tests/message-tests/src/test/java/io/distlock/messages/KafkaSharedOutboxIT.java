@@ -1,9 +1,11 @@
 package io.distlock.messages;
 
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import io.distlock.diagnostics.catalog.MessageProblem;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.diagnostics.catalog.MessageProblem;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
 class KafkaSharedOutboxIT extends SharedOutboxContract {
 
     @Override
@@ -16,7 +18,10 @@ class KafkaSharedOutboxIT extends SharedOutboxContract {
         List.of(first, second).forEach(broker -> broker.declare("copied"));
         List<String> sent = store("copied");
 
-        runUntil(() -> storedRows().findAny().isEmpty() || storedRows().anyMatch(row -> row.contains(MessageProblem.OTHER_CLUSTER.tag())), second);
+        runUntil(
+                () -> storedRows().findAny().isEmpty()
+                        || storedRows().anyMatch(row -> row.contains(MessageProblem.OTHER_CLUSTER.tag())),
+                second);
         deliverThrough(first);
 
         assertThat(second.received("copied")).isEmpty();
@@ -30,6 +35,8 @@ class KafkaSharedOutboxIT extends SharedOutboxContract {
 
         deliverThrough(second, "--distlock.diagnostics.warn=messages.other-cluster");
 
-        assertThat(second.received("migrated")).extracting(TestBroker.Received::id).containsAll(sent);
+        assertThat(second.received("migrated"))
+                .extracting(TestBroker.Received::id)
+                .containsAll(sent);
     }
 }

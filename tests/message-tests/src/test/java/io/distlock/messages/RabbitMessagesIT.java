@@ -1,8 +1,5 @@
 package io.distlock.messages;
 
-import org.springframework.amqp.core.CustomExchange;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +9,10 @@ import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.amqp.core.BindingBuilder;
+import org.springframework.amqp.core.CustomExchange;
 import org.springframework.amqp.core.FanoutExchange;
 import org.springframework.amqp.core.Message;
 import org.springframework.amqp.core.MessageBuilder;
@@ -100,7 +100,11 @@ class RabbitMessagesIT extends MessagesContract<TestRabbit> {
 
         awaitUndelivered(name);
         broker.declare(name);
-        broker.admin().declareBinding(BindingBuilder.bind(new Queue(name)).to(exchange).with("close").noargs());
+        broker.admin()
+                .declareBinding(BindingBuilder.bind(new Queue(name))
+                        .to(exchange)
+                        .with("close")
+                        .noargs());
         deployment.awaitQuiet();
         assertThat(broker.received(name)).extracting(TestBroker.Received::body).containsOnly("unpaid");
     }

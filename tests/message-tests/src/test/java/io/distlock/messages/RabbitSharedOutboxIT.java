@@ -1,10 +1,12 @@
 package io.distlock.messages;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import io.distlock.diagnostics.catalog.MessageProblem;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.diagnostics.catalog.MessageProblem;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.system.CapturedOutput;
+
 class RabbitSharedOutboxIT extends SharedOutboxContract {
 
     @Override
@@ -19,7 +21,9 @@ class RabbitSharedOutboxIT extends SharedOutboxContract {
 
         deliverThrough(second);
 
-        assertThat(second.received("renamed")).extracting(TestBroker.Received::id).containsAll(sent);
+        assertThat(second.received("renamed"))
+                .extracting(TestBroker.Received::id)
+                .containsAll(sent);
         assertThat(output).containsOnlyOnce(MessageProblem.OTHER_CLUSTER_NAME.tag());
     }
 }

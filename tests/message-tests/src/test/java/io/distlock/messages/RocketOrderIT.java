@@ -258,10 +258,8 @@ class RocketOrderIT {
     }
 
     private ConfigurableApplicationContext start(String service, Class<?>... more) {
-        ConfigurableApplicationContext context = Shop.start(
-                deployment.arguments(
-                        service, TestRocket.argumentsOf(nameServer.port())),
-                more);
+        ConfigurableApplicationContext context =
+                Shop.start(deployment.arguments(service, TestRocket.argumentsOf(nameServer.port())), more);
         started.add(context);
         if (started.size() == 1) { // creates the tables that awaitQuiet() reads
             Shop.start(deployment.arguments(Deployment.WAREHOUSE, TestRocket.argumentsOf(nameServer.port())))

@@ -1,22 +1,19 @@
 package io.distlock.messages;
 
-import java.util.concurrent.Callable;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
-import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -30,7 +27,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 abstract class SharedOutboxContract {
 
     TestBroker first;
-TestBroker second;
+    TestBroker second;
     private Deployment deployment;
 
     abstract TestBroker startBroker(String cluster);
@@ -52,7 +49,7 @@ TestBroker second;
     @Test
     void anotherAddressOfTheSameClusterDelivers(CapturedOutput output) {
         int earlier = output.getAll().length();
-first.declare("same");
+        first.declare("same");
         List<String> sent = store("same");
 
         deliverThrough(first);
@@ -68,7 +65,8 @@ first.declare("same");
     }
 
     void runUntil(Callable<Boolean> condition, TestBroker broker, String... settings) {
-        ConfigurableApplicationContext delivering = instance(broker.arguments(broker.network().port()), settings);
+        ConfigurableApplicationContext delivering =
+                instance(broker.arguments(broker.network().port()), settings);
         try {
             await().atMost(TestTimeout.LIMIT).until(condition);
         } finally {
@@ -77,7 +75,7 @@ first.declare("same");
     }
 
     /** Sends until a message names its cluster, and keeps only that one and another. */
-List<String> store(String destination) {
+    List<String> store(String destination) {
         List<String> sent = new ArrayList<>();
         try (ConfigurableApplicationContext context = instance(first.arguments(first.port()))) {
             context.getBean("transactionalMessagesOutbox", SmartLifecycle.class).stop();
@@ -86,9 +84,12 @@ List<String> store(String destination) {
                             .send(Shop.message(context.getEnvironment(), destination, "body"))));
             await().atMost(TestTimeout.LIMIT).pollInSameThread().until(() -> {
                 sent.clear();
-deployment.database(Deployment.ORDER).sql("DELETE FROM distlock_txn_message").update();
-send.run();
-return storedRows().anyMatch(row -> row.contains("\"cluster\":"));
+                deployment
+                        .database(Deployment.ORDER)
+                        .sql("DELETE FROM distlock_txn_message")
+                        .update();
+                send.run();
+                return storedRows().anyMatch(row -> row.contains("\"cluster\":"));
             });
             send.run();
         }
@@ -102,7 +103,6 @@ return storedRows().anyMatch(row -> row.contains("\"cluster\":"));
     }
 
     private ConfigurableApplicationContext instance(List<String> broker, String... settings) {
-        return Shop.start(
-                deployment.arguments(Deployment.ORDER, broker, settings));
+        return Shop.start(deployment.arguments(Deployment.ORDER, broker, settings));
     }
 }

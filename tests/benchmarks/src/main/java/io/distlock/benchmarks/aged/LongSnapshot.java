@@ -3,17 +3,11 @@ package io.distlock.benchmarks.aged;
 import io.distlock.benchmarks.aged.MessageLoad.Delays;
 import io.distlock.devservers.PostgresNode;
 import io.distlock.txn.messaging.MessageTable;
-import io.distlock.txn.tcc.OutboxTable;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The delay of messages while PostgreSQL keeps an hour of delivered rows for an open snapshot. The median must stay below a second, or three
@@ -36,8 +30,8 @@ record LongSnapshot(boolean isOrdered, boolean hasFewKeys) implements Callable<R
             INSERT INTO distlock_txn_message (lane, backdated, participant, transaction_id, branch, held, content_length, content, created_at)
             SELECT %s, 0, participant, md5(n || transaction_id), branch, FALSE, content_length, content, created_at
             FROM generate_series(1, %d) n, distlock_txn_message ORDER BY n""";
-    
-/** Each instance renews its lease once a second. Addressing the row directly avoids a walk through its versions. */
+
+    /** Each instance renews its lease once a second. Addressing the row directly avoids a walk through its versions. */
     private static final String RENEW_LEASES =
             """
             DO $$ DECLARE latest tid := (SELECT ctid FROM distlock_txn_relay); BEGIN
@@ -55,7 +49,7 @@ record LongSnapshot(boolean isOrdered, boolean hasFewKeys) implements Callable<R
                 Statement snapshot = backup.createStatement()) {
             database.create("branch");
             database.create("message");
-MessageLoad load = new MessageLoad(INSTANCES, isOrdered, hasFewKeys);
+            MessageLoad load = new MessageLoad(INSTANCES, isOrdered, hasFewKeys);
             Delays empty = load.measure(database, 3, 5);
             snapshot.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM distlock_txn_branch");
             age(database);
@@ -79,10 +73,9 @@ MessageLoad load = new MessageLoad(INSTANCES, isOrdered, hasFewKeys);
         idle.stop();
         int copies = MessageLoad.RATE * AGE_SECONDS / MessageLoad.FEW_KEYS;
         database.execute(COPY_MESSAGES.formatted(isOrdered && hasFewKeys ? "lane" : RANDOM_LANE, copies));
-            database.execute(RENEW_LEASES.formatted(INSTANCES * AGE_SECONDS));
-        
+        database.execute(RENEW_LEASES.formatted(INSTANCES * AGE_SECONDS));
+
         database.execute("DELETE FROM " + MessageTable.NAME);
         database.execute("VACUUM ANALYZE");
     }
-
 }

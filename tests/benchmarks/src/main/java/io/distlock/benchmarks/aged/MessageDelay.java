@@ -27,9 +27,12 @@ public final class MessageDelay implements Subject {
             database.create("message");
             for (int instances : List.of(1, 4)) {
                 for (boolean hasFewKeys : List.of(true, false)) {
-                    MessageLoad.Delays delays = new MessageLoad(instances, true, hasFewKeys).measure(database, WARM_UP_SECONDS, SECONDS);
-                    table.add("| %d | %s | %s |".formatted(instances, hasFewKeys ? "Seven" : "One per message", delays.text()));
-                    meetsTarget &= delays.isCorrect() && (instances > 1 || delays.median().compareTo(TARGET) < 0);
+                    MessageLoad.Delays delays =
+                            new MessageLoad(instances, true, hasFewKeys).measure(database, WARM_UP_SECONDS, SECONDS);
+                    table.add("| %d | %s | %s |"
+                            .formatted(instances, hasFewKeys ? "Seven" : "One per message", delays.text()));
+                    meetsTarget &= delays.isCorrect()
+                            && (instances > 1 || delays.median().compareTo(TARGET) < 0);
                 }
             }
         }

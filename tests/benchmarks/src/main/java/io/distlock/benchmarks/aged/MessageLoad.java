@@ -1,17 +1,10 @@
 package io.distlock.benchmarks.aged;
 
-import io.distlock.devservers.PostgresNode;
-import io.distlock.txn.messaging.MessageTable;
-import io.distlock.txn.tcc.OutboxTable;
-import java.sql.Connection;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -171,7 +171,8 @@ class JoinedFeaturesIT {
         private void assertOutcome(List<String> rows, List<String> messages) {
             cluster.awaitNothingPrepared();
             Cluster.eventually(() -> assertThat(cluster.jdbc(service)
-                            .sql("SELECT branch FROM distlock_txn_branch WHERE state = 'TRIED' UNION ALL SELECT branch FROM distlock_txn_message")
+                            .sql(
+                                    "SELECT branch FROM distlock_txn_branch WHERE state = 'TRIED' UNION ALL SELECT branch FROM distlock_txn_message")
                             .query()
                             .listOfRows())
                     .isEmpty());

@@ -53,7 +53,6 @@ class RoundTripsIT {
                 target,
                 "spring.datasource.url=" + cluster.url(service) + RecordingSockets.URL_PARAMETERS,
                 "distlock.txn.messages.enabled=true",
-                
                 "distlock.txn.recovery.interval=1h");
     }
 

@@ -87,7 +87,7 @@ final class FeatureService {
     void awaitBranches() {
         Cluster.eventually(() -> assertThat(database.sql(
                                 "SELECT participant, state FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')"
- + " UNION ALL SELECT participant, 'SENDING' FROM distlock_txn_message")
+                                        + " UNION ALL SELECT participant, 'SENDING' FROM distlock_txn_message")
                         .query()
                         .listOfRows())
                 .isEmpty());

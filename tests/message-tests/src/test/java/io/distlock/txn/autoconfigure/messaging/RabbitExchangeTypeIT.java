@@ -20,10 +20,14 @@ class RabbitExchangeTypeIT {
                 connection.createChannel().exchangeDeclare("transient", "direct", false);
                 connection.createChannel().exchangeDeclare("matching", "headers", true);
 
-                assertThat(DelayedExchange.typeOf("transient", connection.createChannel())).isEqualTo(DelayedExchange.Type.ORDINARY);
-                assertThat(DelayedExchange.typeOf("matching", connection.createChannel())).isEqualTo(DelayedExchange.Type.ORDINARY);
-                assertThat(DelayedExchange.typeOf("deleted", connection.createChannel())).isEqualTo(DelayedExchange.Type.UNKNOWN);
-                assertThatIOException().isThrownBy(() -> connection.createChannel().exchangeDeclarePassive("deleted"));
+                assertThat(DelayedExchange.typeOf("transient", connection.createChannel()))
+                        .isEqualTo(DelayedExchange.Type.ORDINARY);
+                assertThat(DelayedExchange.typeOf("matching", connection.createChannel()))
+                        .isEqualTo(DelayedExchange.Type.ORDINARY);
+                assertThat(DelayedExchange.typeOf("deleted", connection.createChannel()))
+                        .isEqualTo(DelayedExchange.Type.UNKNOWN);
+                assertThatIOException()
+                        .isThrownBy(() -> connection.createChannel().exchangeDeclarePassive("deleted"));
             }
         }
     }

@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.messaging;
 
-import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 import io.distlock.devservers.StoredRecords;
 import io.distlock.diagnostics.catalog.MessageProblem;
@@ -186,7 +186,8 @@ class RocketSerializationTests {
     void overrideIsRejected() {
         var unused = register(new AuditingTemplate());
 
-        assertThatRuntimeException().isThrownBy(() -> delivered(TEA))
+        assertThatRuntimeException()
+                .isThrownBy(() -> delivered(TEA))
                 .withMessageContainingAll(MessageProblem.CUSTOMIZATION_SKIPPED.tag(), "AuditingTemplate.syncSend()");
     }
 
