@@ -155,7 +155,8 @@ class ResilientClientsIT {
         var breaker = order.bean(CircuitBreakerRegistry.class).circuitBreaker("order");
         breaker.transitionToForcedOpenState();
         try {
-            assertThatThrownBy(() -> orders(mode).writingToLedger(() -> call(mode, Guard.CIRCUIT_BREAKER, this::deduct)))
+            assertThatThrownBy(
+                            () -> orders(mode).writingToLedger(() -> call(mode, Guard.CIRCUIT_BREAKER, this::deduct)))
                     .hasMessageContaining(CallProblem.MISSING_WRITE.tag());
         } finally {
             breaker.reset();

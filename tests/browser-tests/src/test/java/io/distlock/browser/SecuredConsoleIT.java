@@ -1,6 +1,5 @@
 package io.distlock.browser;
 
-import java.util.concurrent.CompletableFuture;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -22,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -184,7 +184,8 @@ class SecuredConsoleIT {
                 route -> route.fulfill(new Route.FulfillOptions().setStatus(503)));
         open("locks");
 
-        page.getByText("This process", new Page.GetByTextOptions().setExact(true)).click();
+        page.getByText("This process", new Page.GetByTextOptions().setExact(true))
+                .click();
 
         assertThat(page.locator("#status")).hasText("Store unavailable");
         assertThat(page.locator(".notice")).containsText("Locks cannot be acquired");

@@ -11,7 +11,6 @@ import io.distlock.dubbo.LedgerApplication.Arrivals;
 import io.distlock.dubbo.LedgerApplication.Orders;
 import io.distlock.dubbo.LedgerApplication.Transactions;
 import io.distlock.txn.TransactionCoordinator;
-import io.distlock.txn.dubbo.DubboBranchAutoConfiguration;
 import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
@@ -26,7 +25,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.dubbo.config.MethodConfig;
 import org.apache.dubbo.config.ReferenceConfig;
-import org.apache.dubbo.config.ServiceConfig;
 import org.apache.dubbo.config.annotation.DubboReference;
 import org.apache.dubbo.rpc.RpcContext;
 import org.apache.dubbo.rpc.RpcException;
@@ -50,7 +48,6 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.UnexpectedRollbackException;
 
@@ -443,7 +440,11 @@ class DubboCallsIT {
     @Order(LAST)
     void initiatorWithoutAServerAndItsTccStubAreReported(CapturedOutput output) {
         SpringApplication.run(
-                        OnlyConsumer.class, deployment.arguments("shipping", "spring.main.web-application-type=none", "distlock.diagnostics.warn=tcc.stub-participant"))
+                        OnlyConsumer.class,
+                        deployment.arguments(
+                                "shipping",
+                                "spring.main.web-application-type=none",
+                                "distlock.diagnostics.warn=tcc.stub-participant"))
                 .close();
 
         assertThat(output)

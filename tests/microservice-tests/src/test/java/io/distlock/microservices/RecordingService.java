@@ -1,7 +1,5 @@
 package io.distlock.microservices;
 
-import org.springframework.transaction.interceptor.TransactionAspectSupport;
-import org.springframework.web.bind.annotation.RequestMapping;
 import com.google.protobuf.StringValue;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.remote.RemoteHeaders;
@@ -32,10 +30,11 @@ import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 

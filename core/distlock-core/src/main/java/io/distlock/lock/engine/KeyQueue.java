@@ -227,7 +227,7 @@ final class KeyQueue implements Waiter.Place {
                         Optional.ofNullable(holder).map(HeldLock::describe),
                         holder == null ? 0 : 1,
                         acquirer.waiting(),
-acquirer.longestWait())));
+                        acquirer.longestWait())));
     }
 
     /** Whether calls here wait for the lock, or others wait for the grant that is here. */

@@ -17,7 +17,13 @@ import java.util.Optional;
  * @param longestWait how long the first of them has waited; zero without one
  */
 public record LocalLock(
-        LockKey key, LockMode mode, LockState state, Optional<Holder> holder, int holders, int waiters, Duration longestWait) {
+        LockKey key,
+        LockMode mode,
+        LockState state,
+        Optional<Holder> holder,
+        int holders,
+        int waiters,
+        Duration longestWait) {
 
     /**
      * A holder in this process.

@@ -146,7 +146,7 @@ final class SharedReadGrant {
                 first,
                 inside.size(),
                 waiting.size(),
-Waiter.longestWait(waiting, services.now())));
+                Waiter.longestWait(waiting, services.now())));
     }
 
     CompletableFuture<ReleaseOutcome> leave(SharedLock handle, boolean keeps) {

@@ -1,6 +1,5 @@
 package io.distlock.lock.engine;
 
-import java.util.Collection;
 import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
@@ -11,6 +10,7 @@ import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.LockStore;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -92,8 +92,10 @@ final class Waiter {
     }
 
     static Duration longestWait(Collection<Waiter> queue, long nowNanos) {
-        return Duration.ofNanos(
-                queue.stream().mapToLong(waiter -> nowNanos - waiter.queuedNanos).max().orElse(0));
+        return Duration.ofNanos(queue.stream()
+                .mapToLong(waiter -> nowNanos - waiter.queuedNanos)
+                .max()
+                .orElse(0));
     }
 
     /** The waiter that takes a grant on behalf of this one and others. */

@@ -1,7 +1,5 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
-import java.util.stream.Collectors;
-import java.util.Objects;
 import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
@@ -18,6 +16,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 
@@ -101,9 +101,7 @@ final class LockQueries {
         });
         return LockReport.ofCluster(
                 engines.process(),
-                page.locks().stream()
-                        .map(describe)
-                        .toList(),
+                page.locks().stream().map(describe).toList(),
                 page.nextCursor().orElse(null),
                 cursor.isEmpty() && page.nextCursor().isPresent() ? localLocks(Optional.of(name), filter) : null,
                 readOnly);
@@ -138,7 +136,9 @@ final class LockQueries {
 
     /** Ends the grant with this token. The token of a call that has handed the lock to another one in this process no longer matches. */
     ReleaseOutcome forceRelease(LockReport.Lock lock, long token) {
-        if (lock.heldHere() != null && !Objects.equals(lock.token(), token) && !Objects.equals(lock.lastToken(), token)) {
+        if (lock.heldHere() != null
+                && !Objects.equals(lock.token(), token)
+                && !Objects.equals(lock.lastToken(), token)) {
             return ReleaseOutcome.NOT_HELD;
         }
         long ofGrant = lock.heldHere() != null ? Objects.requireNonNull(lock.lastToken()) : token;

@@ -1,9 +1,9 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
-import io.distlock.lock.LockMode;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.gson.annotations.JsonAdapter;
 import io.distlock.lock.LockKey;
+import io.distlock.lock.LockMode;
 import io.distlock.lock.engine.LocalLock;
 import io.distlock.lock.spi.LockRecord;
 import io.distlock.spring.GsonEndpointSerializer;

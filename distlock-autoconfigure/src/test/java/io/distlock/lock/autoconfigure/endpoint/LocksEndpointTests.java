@@ -1,9 +1,7 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
-import static org.awaitility.Awaitility.await;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.DistributedLock;
@@ -19,7 +17,9 @@ import io.distlock.lock.engine.LockEngineOptions;
 import io.distlock.lock.leader.LeaderElector;
 import io.distlock.lock.spi.LockStore;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;

@@ -82,7 +82,10 @@ public final class BranchConsumerFilter implements Filter {
         Throwable failure = result.getException();
         if (failure == null) {
             branch.responded(
-                    true, votes.isEmpty() ? "a result (check that it has the current starter)" : "a result", votes, writes);
+                    true,
+                    votes.isEmpty() ? "a result (check that it has the current starter)" : "a result",
+                    votes,
+                    writes);
         } else if (votes.isEmpty() && failure instanceof RpcException) {
             branch.failed(failure); // Triple reports timeouts and lost connections as results
         } else {

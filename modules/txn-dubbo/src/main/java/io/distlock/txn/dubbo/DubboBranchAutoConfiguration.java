@@ -1,9 +1,9 @@
 package io.distlock.txn.dubbo;
 
-import org.apache.dubbo.rpc.model.ModuleModel;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.transport.ServiceBranches;
 import org.apache.dubbo.config.ServiceConfig;
+import org.apache.dubbo.rpc.model.ModuleModel;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;

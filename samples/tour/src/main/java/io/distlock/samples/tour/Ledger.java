@@ -1,9 +1,5 @@
 package io.distlock.samples.tour;
 
-import java.util.Map;
-import java.util.Properties;
-import java.util.UUID;
-import org.springframework.data.redis.connection.RedisConnection;
 import static java.util.Objects.requireNonNull;
 
 import io.distlock.txn.BranchId;
@@ -16,7 +12,11 @@ import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.spi.Vote;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.UUID;
 import java.util.stream.Stream;
+import org.springframework.data.redis.connection.RedisConnection;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.core.ZSetOperations.TypedTuple;
 import org.springframework.data.redis.core.script.RedisScript;
@@ -40,7 +40,14 @@ public class Ledger implements TransactionParticipant {
 
     /** Without these settings, Redis can forget a prepared branch. */
     private static final Map<String, String> DURABILITY = Map.of(
-            "appendonly", "yes", "appendfsync", "always", "no-appendfsync-on-rewrite", "no", "maxmemory-policy", "noeviction");
+            "appendonly",
+            "yes",
+            "appendfsync",
+            "always",
+            "no-appendfsync-on-rewrite",
+            "no",
+            "maxmemory-policy",
+            "noeviction");
 
     /** How long a branch that is not prepared is remembered, so that late calls have no effect. A prepared branch never expires. */
     private static final Duration RETENTION = Duration.ofDays(30);

@@ -1,7 +1,7 @@
 package io.distlock.samples.tour;
 
-import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.http.HttpStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;

@@ -53,8 +53,8 @@ public record PlainRequests(Optional<Path> release) implements Subject {
                     contenders.put(server.getKey(), load(server.getValue(), handler));
                 }
                 for (Measurement load : contenders.values()) {
-var unused = load.take(comparison.warmUp());
-}
+                    var unused = load.take(comparison.warmUp());
+                }
                 comparison
                         .inTurnsOf(Duration.ofMillis(200))
                         .withWarmUp(Duration.ZERO)

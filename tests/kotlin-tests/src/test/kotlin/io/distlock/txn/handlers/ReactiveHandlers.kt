@@ -127,7 +127,7 @@ class ReactiveHandlers(private val stock: Stock, clients: RestClient.Builder) {
     /** Waits for the task, so that it runs while the call is open. */
     @PostMapping("/background")
     fun background(work: Work): Mono<String> =
-        Mono.fromFuture(Mono.fromCallable { stock.take(work) }.subscribeOn(Schedulers.boundedElastic()).toFuture())
+        Mono.fromFuture(Mono.fromCallable { stock.take(work) }.subscribeOn(Schedulers.boundedElastic()).toFuture().thenApply { it!! })
 
     @Bean
     fun routes() = router {

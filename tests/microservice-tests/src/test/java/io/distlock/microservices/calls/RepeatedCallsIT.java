@@ -344,24 +344,26 @@ class RepeatedCallsIT {
         independent.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
         assertThatThrownBy(() -> inTransaction(() -> call(
-                "order",
-                service,
-                "independent",
-                () -> independent.executeWithoutResult(status -> {
-                    jdbc(service).execute(TAKE);
-                    status.setRollbackOnly();
-                })))).hasMessageContainingAll(UNDONE, "work of POST /independent in service '" + service + "'");
+                        "order",
+                        service,
+                        "independent",
+                        () -> independent.executeWithoutResult(status -> {
+                            jdbc(service).execute(TAKE);
+                            status.setRollbackOnly();
+                        }))))
+                .hasMessageContainingAll(UNDONE, "work of POST /independent in service '" + service + "'");
     }
 
     @Test
     void commitWithoutTheWorkOfACallIsRejectedUnderJta() {
-        assertThatThrownBy(() -> inTransaction(() ->
-                call("order", "account", "savepoint", () -> jdbc("account").execute((Connection connection) -> {
-                    Savepoint before = connection.setSavepoint();
-                    jdbc("account").execute(TAKE);
-                    connection.rollback(before);
-                    return before;
-                })))).hasMessageContainingAll(UNDONE, "work of POST /savepoint in service 'account'");
+        assertThatThrownBy(() -> inTransaction(() -> call(
+                        "order", "account", "savepoint", () -> jdbc("account").execute((Connection connection) -> {
+                            Savepoint before = connection.setSavepoint();
+                            jdbc("account").execute(TAKE);
+                            connection.rollback(before);
+                            return before;
+                        }))))
+                .hasMessageContainingAll(UNDONE, "work of POST /savepoint in service 'account'");
 
         assertThat(valueOf("item")).isZero();
     }
@@ -673,9 +675,10 @@ class RepeatedCallsIT {
     @Test
     void queryWithAFunctionDoesNotHideASwallowedRollback() {
         assertThatThrownBy(() -> inTransaction(() -> call("order", "stock", "b", () -> {
-            jdbc("stock").execute("SELECT reverse('a')");
-            fail("marked");
-        }))).hasMessageContaining(UNDONE);
+                    jdbc("stock").execute("SELECT reverse('a')");
+                    fail("marked");
+                })))
+                .hasMessageContaining(UNDONE);
     }
 
     @Test

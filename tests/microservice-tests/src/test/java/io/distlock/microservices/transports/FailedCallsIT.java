@@ -1,6 +1,5 @@
 package io.distlock.microservices.transports;
 
-import org.springframework.web.client.HttpClientErrorException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -12,12 +11,10 @@ import io.distlock.microservices.ServiceMode;
 import io.distlock.microservices.transports.CallingService.Client;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Propagation;
-import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -38,6 +34,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 
 /**
@@ -88,7 +85,7 @@ class FailedCallsIT {
                 "spring.cloud.loadbalancer.retry.enabled=false",
                 "distlock.txn.timeout=100s",
                 "resilience4j.circuitbreaker.configs.default.minimum-number-of-calls=1000",
-"resilience4j.circuitbreaker.configs.default.sliding-window-size=1000",
+                "resilience4j.circuitbreaker.configs.default.sliding-window-size=1000",
                 "resilience4j.timelimiter.configs.default.timeout-duration=2m");
     }
 
@@ -108,7 +105,9 @@ class FailedCallsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = Mode.EXCLUDE, names = {"GRPC", "IN_PROCESS"})
+    @EnumSource(
+            mode = Mode.EXCLUDE,
+            names = {"GRPC", "IN_PROCESS"})
     void caughtErrorFailsTheOrder(Client client) {
         for (int status : new int[] {401, 409, 429, 500, 503}) {
             assertThatThrownBy(() -> place(() -> attempt(client, "refused" + status)))
@@ -167,7 +166,8 @@ class FailedCallsIT {
     void secondWarehouseCanBeTried() {
         Warehouse warehouse = order.getBean(Warehouse.class);
 
-        place(() -> assertThat(warehouse.tryDeduct("refused409") || warehouse.tryDeduct(id)).isTrue());
+        place(() -> assertThat(warehouse.tryDeduct("refused409") || warehouse.tryDeduct(id))
+                .isTrue());
 
         assertRows(1, 1);
     }

@@ -79,8 +79,7 @@ class ServiceWithoutDistlockIT {
         try (ConfigurableApplicationContext order = startOrder("order, third-paty", "")) {
             assertThatThrownBy(() -> Cluster.inTransaction(order, () -> order.getBean(CallingService.ThirdParty.class)
                             .record(id)))
-                    .hasMessageContainingAll(
-                            CallProblem.UNLISTED_ADDRESS.tag(), "listed service 'third-paty'");
+                    .hasMessageContainingAll(CallProblem.UNLISTED_ADDRESS.tag(), "listed service 'third-paty'");
         }
 
         assertThat(rows()).isZero();

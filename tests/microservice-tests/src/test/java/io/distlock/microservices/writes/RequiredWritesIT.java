@@ -123,8 +123,18 @@ class RequiredWritesIT {
         // A called service under JTA votes no in these cases.
         Stream<Arguments> withJoinedCallee = Stream.of("order", "account")
                 .flatMap(from -> Stream.of(
-                        missing(from, "optional 5xx", order -> order.orders.optionally(() -> caught(() -> order.call("unavailable"))), NO_WRITE, 0),
-                        missing(from, "optional undone write", order -> order.orders.optionally(() -> order.call("undone")), NO_WRITE, 0)));
+                        missing(
+                                from,
+                                "optional 5xx",
+                                order -> order.orders.optionally(() -> caught(() -> order.call("unavailable"))),
+                                NO_WRITE,
+                                0),
+                        missing(
+                                from,
+                                "optional undone write",
+                                order -> order.orders.optionally(() -> order.call("undone")),
+                                NO_WRITE,
+                                0)));
         return Stream.concat(inEveryMode, withJoinedCallee);
     }
 

@@ -1,11 +1,11 @@
 package io.distlock.samples.tour.demo;
 
-import io.distlock.devservers.RedisOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.RedisNode;
+import io.distlock.devservers.RedisOptions;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.ZooKeeperNode;
 import java.util.stream.Stream;

@@ -1,11 +1,11 @@
 package io.distlock.samples.tour.demo;
 
 import io.distlock.devservers.RedisOptions;
-import org.springframework.context.ApplicationContextInitializer;
-import org.springframework.context.ConfigurableApplicationContext;
 import io.distlock.devservers.demo.DemoRedis;
 import io.distlock.samples.tour.AbstractTourIT;
 import org.junit.jupiter.api.Tag;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ContextConfiguration;
 

@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.endpoint;
 
-import java.util.Map;
 import io.distlock.diagnostics.Printable;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Finds transactions that contain a text, ignoring case. Immutable. */

@@ -268,7 +268,9 @@ class HttpBranchAutoConfigurationTests {
     private static String header(ApplicationContext context, String address) {
         Transaction transaction = context.getBean(TransactionCoordinator.class).begin(TransactionOptions.of("order"));
         BranchCall call = context.getBean(BranchCaller.class)
-                .open(new OutgoingRequest("POST", URI.create(address), Optional.empty()), Optional.of(CallOrigin.of(transaction)))
+                .open(
+                        new OutgoingRequest("POST", URI.create(address), Optional.empty()),
+                        Optional.of(CallOrigin.of(transaction)))
                 .orElseThrow();
         call.responded(404, List.of(), List.of());
         return call.context();

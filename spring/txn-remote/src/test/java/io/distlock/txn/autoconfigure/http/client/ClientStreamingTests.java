@@ -44,15 +44,18 @@ class ClientStreamingTests {
     @ParameterizedTest
     @EnumSource
     void onlyBranchesAreBuffered(Setup setup) {
-        runner.withPropertyValues("distlock.txn.independent-services=storage", "distlock.txn.http.targets.storage.url=" + storage.url()).run(context -> {
-            Consumer<String> upload = setup.uploader(context);
+        runner.withPropertyValues(
+                        "distlock.txn.independent-services=storage",
+                        "distlock.txn.http.targets.storage.url=" + storage.url())
+                .run(context -> {
+                    Consumer<String> upload = setup.uploader(context);
 
-            upload.accept(stock.url() + "/outside");
-            inTransaction(context, () -> {
-                upload.accept(storage.url() + "/inside");
-                upload.accept(stock.url() + "/inside");
-            });
-        });
+                    upload.accept(stock.url() + "/outside");
+                    inTransaction(context, () -> {
+                        upload.accept(storage.url() + "/inside");
+                        upload.accept(stock.url() + "/inside");
+                    });
+                });
 
         assertThat(stock.requests("/outside"))
                 .singleElement()
