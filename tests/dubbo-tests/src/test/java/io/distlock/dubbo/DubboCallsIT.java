@@ -476,7 +476,11 @@ class DubboCallsIT {
     @Order(LAST)
     void initiatorWithoutAServerAndItsTccStubAreReported(CapturedOutput output) {
         SpringApplication.run(
-                        OnlyConsumer.class, deployment.arguments("shipping", "spring.main.web-application-type=none", "distlock.diagnostics.warn=tcc.stub-participant"))
+                        OnlyConsumer.class,
+                        deployment.arguments(
+                                "shipping",
+                                "spring.main.web-application-type=none",
+                                "distlock.diagnostics.warn=tcc.stub-participant"))
                 .close();
 
         assertThat(output)

@@ -69,14 +69,13 @@ class RetryLibrariesIT {
     @ParameterizedTest
     @ValueSource(ints = {Ordered.LOWEST_PRECEDENCE - 1, 0})
     void attemptsShareOneKeyAtAnyAdviceOrder(int order) {
-        withRetries(order)
-                .run(context -> {
-                    List<BranchId> keys = context.getBean(TransactionCoordinator.class)
-                            .execute(TransactionOptions.of("order"), () -> context.getBean(Card.class)
-                                    .charge(null));
+        withRetries(order).run(context -> {
+            List<BranchId> keys = context.getBean(TransactionCoordinator.class)
+                    .execute(TransactionOptions.of("order"), () -> context.getBean(Card.class)
+                            .charge(null));
 
-                    assertThat(keys).hasSize(2).containsOnly(keys.get(0));
-                });
+            assertThat(keys).hasSize(2).containsOnly(keys.get(0));
+        });
     }
 
     @Test
@@ -91,7 +90,8 @@ class RetryLibrariesIT {
 
     @Test
     void retriesThatAreOrderedBeforeTheLocalTransactionPass() {
-        withRetries(0).withBean(Account.class).run(context -> assertThat(context).hasNotFailed());
+        withRetries(0).withBean(Account.class).run(context -> assertThat(context)
+                .hasNotFailed());
     }
 
     private ApplicationContextRunner withRetries(int order) {

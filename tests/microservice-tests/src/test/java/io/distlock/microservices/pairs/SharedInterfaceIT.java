@@ -50,8 +50,8 @@ class SharedInterfaceIT {
             return "placed";
         });
 
-        Cluster.eventually(() ->
-                assertThat(stock.getBean(LocalStock.class).steps()).containsExactly("try", "confirm", "confirm"));
+        Cluster.eventually(
+                () -> assertThat(stock.getBean(LocalStock.class).steps()).containsExactly("try", "confirm", "confirm"));
     }
 
     @TccParticipant("stock")

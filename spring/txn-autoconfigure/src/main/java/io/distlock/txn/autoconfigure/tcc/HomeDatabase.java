@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.concurrent.DaemonThreads;
+import io.distlock.concurrent.Waits;
 import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TccProblem;
@@ -16,6 +17,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -123,9 +125,8 @@ final class HomeDatabase {
         if (expected == null) {
             ThreadFactory threads =
                     DaemonThreads.named("distlock-default-tenant").withoutThreadLocals();
-            expected = CompletableFuture.supplyAsync(
-                            tenants, task -> threads.newThread(task).start())
-                    .join();
+            Executor plainThread = task -> threads.newThread(task).start();
+            expected = Waits.join(CompletableFuture.supplyAsync(tenants, plainThread));
             homeTenants = expected;
         }
         if (!current.equals(expected)) {
