@@ -17,6 +17,8 @@
     <kotlin.version>2.4.21</kotlin.version>
     <!-- a daemon would outlive the build -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
+    <!-- with Reactor's hook, Spring's support for Flow can close scopes out of order, and Micrometer asserts where it otherwise only logs -->
+    <it.jvm>${short-lived.jvm} -da:io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor</it.jvm>
   </properties>
 
   <dependencyManagement>
@@ -64,11 +66,6 @@
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>kotlinx-coroutines-reactor</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>context-propagation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -48,6 +48,9 @@ class ModuleLayoutTests {
     }
 
     private static int level(PublishedModule module) {
+        if (module.folder().equals("modules/txn-dubbo")) {
+            return FOLDERS.indexOf("spring"); // the transaction starter brings it
+        }
         return FOLDERS.indexOf(Path.of(module.folder()).getName(0).toString());
     }
 }
