@@ -63,10 +63,9 @@ record Service(ConfigurableApplicationContext context) {
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5))
-                .untilAsserted(() -> assertThat(
-                                jdbc().queryForList(
-                                                "SELECT participant, state FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')"
- + " UNION ALL SELECT participant, 'SENDING' FROM distlock_txn_message"))
+                .untilAsserted(() -> assertThat(jdbc().queryForList(
+                                        "SELECT participant, state FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')"
+                                                + " UNION ALL SELECT participant, 'SENDING' FROM distlock_txn_message"))
                         .isEmpty());
     }
 }

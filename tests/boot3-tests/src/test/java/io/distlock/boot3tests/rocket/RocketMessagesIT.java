@@ -34,7 +34,6 @@ class RocketMessagesIT {
                 "--distlock.store=memory",
                 "--distlock.txn.idempotency.enabled=true",
                 "--distlock.txn.messages.enabled=true",
-                
                 "--distlock.txn.messages.retry-interval=1s"
             };
 

@@ -154,7 +154,7 @@ public final class MicroservicesDemo {
     private boolean hasOpenBranches() {
         return !orderDatabase
                 .sql("SELECT 1 FROM distlock_txn_branch WHERE state NOT IN ('CONFIRMED', 'CANCELLED', 'REFUSED')"
- + " UNION ALL SELECT 1 FROM distlock_txn_message")
+                        + " UNION ALL SELECT 1 FROM distlock_txn_message")
                 .query()
                 .listOfRows()
                 .isEmpty();
