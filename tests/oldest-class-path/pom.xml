@@ -37,7 +37,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- the published module that boot3-tests lacks -->
+    <!-- links against Dubbo, which boot3-tests lacks -->
     <dependency>
       <groupId>io.distlock</groupId>
       <artifactId>txn-dubbo</artifactId>

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.Propagation;
 import io.github.resilience4j.bulkhead.annotation.Bulkhead;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.circuitbreaker.annotation.CircuitBreaker;
 import io.github.resilience4j.ratelimiter.annotation.RateLimiter;
 import io.github.resilience4j.retry.annotation.Retry;
 import io.github.resilience4j.timelimiter.annotation.TimeLimiter;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -150,6 +152,40 @@ class ResilientClientsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"JOINED", "JTA"})
+    void bulkheadWorkThatOutlastsTheCommitRunsOutside(Mode mode) {
+        Service order = services.get(mode);
+        CompletableFuture<Boolean> committed = new CompletableFuture<>();
+        List<CompletableFuture<String>> work = new ArrayList<>();
+
+        orders(mode)
+                .place(() -> work.add(order.bean(Client.class).inThreadPool(() -> {
+                    committed.join();
+                    order.insert(id);
+                    return order.call(servers.ledger(), this::deduct);
+                })));
+        committed.complete(true);
+
+        assertThat(work.get(0).join()).isEqualTo("inserted");
+        assertRows(mode, 1, 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JOINED", "JTA"})
+    void notSupportedLeavesTheTransactionOnTheThreadOfABulkhead(Mode mode) {
+        Service order = services.get(mode);
+
+        placeAndFail(mode, () -> order.bean(Client.class)
+                .inThreadPool(() -> orders(mode).outside(() -> {
+                    order.insert(id);
+                    return order.call(servers.ledger(), this::deduct);
+                }))
+                .join());
+
+        assertRows(mode, 1, 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JOINED", "JTA"})
     void writesToDetectsACallThatWasNotSent(Mode mode) {
         Service order = services.get(mode);
         var breaker = order.bean(CircuitBreakerRegistry.class).circuitBreaker("order");
@@ -225,6 +261,11 @@ class ResilientClientsIT {
         @DistributedTransaction
         public void place(Runnable work) {
             work.run();
+        }
+
+        @DistributedTransaction(propagation = Propagation.NOT_SUPPORTED)
+        public String outside(Supplier<String> work) {
+            return work.get();
         }
 
         @DistributedTransaction(writesTo = "ledger")

@@ -46,7 +46,8 @@ class LinkageIT {
                         .contains("/io/grpc/")));
 
         Set<String> found = unlinked(recent, ClassPaths.oldest());
-        found.removeIf(problem -> unlinkedOnBoot3.contains(problem) && !problem.contains(" uses io/grpc/"));
+        found.removeIf(problem ->
+                unlinkedOnBoot3.contains(problem) && !problem.matches(".* uses (io/grpc|org/apache/dubbo)/.*"));
 
         assertListed(found, "unlinked-oldest.txt");
     }

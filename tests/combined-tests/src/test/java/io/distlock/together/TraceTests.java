@@ -153,7 +153,7 @@ class TraceTests {
             try (Observation.Scope scope = request.openScope()) {
                 trace = trace();
                 later = orders.later();
-                published = orders.published().toFuture();
+                published = orders.published().contextCapture().toFuture(); // as Reactor's hook requires
             }
             // as WebFlux subscribes
             elsewhere = orders.published()

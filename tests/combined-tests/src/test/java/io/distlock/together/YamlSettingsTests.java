@@ -138,14 +138,16 @@ class YamlSettingsTests {
         "consensus.nodes.a.pasword, consensus.nodes.a.password"
     })
     void misspelledPropertyIsRejectedWithoutItsValue(String name, String nearest) {
-        YamlApplication.with(name + ": hunter2").run(context -> assertThat(context)
-                .getFailure()
-                .rootCause()
-                .hasMessageContainingAll(
-                        "distlock." + name + " is not",
-                        "nearest name is distlock." + nearest + ".",
-                        ConfigProblem.UNKNOWN_PROPERTY.tag())
-                .hasMessageNotContaining("hunter2"));
+        YamlApplication.with(name + ": hunter2")
+                .withPropertyValues("distlock.txn.http.enabled=false")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll(
+                                "distlock." + name + " is not",
+                                "nearest name is distlock." + nearest + ".",
+                                ConfigProblem.UNKNOWN_PROPERTY.tag())
+                        .hasMessageNotContaining("hunter2"));
     }
 
     @ParameterizedTest
@@ -199,7 +201,7 @@ class YamlSettingsTests {
     @Test
     void validConfigurationIsNotReported() {
         withVariables(
-                        "diagnostics.reject: config.unused-property, leaseTime: '${DISTLOCK_LEASE}', shared: 3s, wait_time: '${distlock.shared:1s}', leader: {}, txn.http.keys.v1.2: x, txn.xa.sessions: 2, consensus.nodes: [{ssl.enabled: 1}], etcd.url: x",
+                        "diagnostics.reject: config.unused-property, leaseTime: '${DISTLOCK_LEASE}', shared: 3s, wait_time: '${distlock.shared:1s}', leader: {}, txn.http.enabled: false, txn.http.keys.v1.2: x, txn.xa.sessions: 2, consensus.nodes: [{ssl.enabled: 1}], etcd.url: x",
                         "DISTLOCK_LEASE=9s",
                         "DISTLOCK_SECRET=x",
                         "DISTLOCK_REDIS_SERVICE_HOST=x",

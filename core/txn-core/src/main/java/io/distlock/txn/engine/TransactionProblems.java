@@ -77,6 +77,11 @@ public final class TransactionProblems {
         isVoting = true;
     }
 
+    /** Whether the application has finished its work and asked for a commit, and nothing has caused a rollback since. */
+    public boolean isHandedOver() {
+        return isVoting && transaction.rollbackCause().isEmpty();
+    }
+
     /** Counts the rejections that have no reporter of their own, among the reasons for which the transaction has ended. */
     public void countRejections() {
         Optional<Throwable> thrown = TransactionDetails.of(transaction).exception();

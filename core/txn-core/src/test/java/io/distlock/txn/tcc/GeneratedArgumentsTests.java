@@ -1,13 +1,17 @@
 package io.distlock.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.LoggedProblems;
+import java.lang.reflect.Field;
 import java.math.BigInteger;
+import java.sql.Timestamp;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -56,6 +60,36 @@ class GeneratedArgumentsTests {
         assertThat(restored.keys).isEqualTo(Map.of("id", BigInteger.TEN));
         assertThat(restored.gift).hasToString("card 0");
         assertThat(logged.of(TccProblem.TRY_CHANGES_ARGUMENT)).isEmpty();
+    }
+
+    @Test
+    void zeroThatReplacesNullArrives() throws Exception {
+        attempt(Fence.LOCAL_TX, given -> given.id = 0L);
+
+        assertThat(cancel(Fence.LOCAL_TX).id).isZero();
+    }
+
+    @Test
+    void valueOfAFinalFieldThatJsonCannotRestoreIsRejected() throws Exception {
+        Field serial = Order.class.getField("serial");
+        serial.setAccessible(true);
+
+        assertThatThrownBy(() -> attempt(
+                        Fence.LOCAL_TX, given -> assertThatNoException().isThrownBy(() -> serial.set(given, 9L))))
+                .hasMessageContainingAll("serial", TccProblem.ARGUMENT_CHANGED.tag());
+    }
+
+    @Test
+    void timeThatJsonShortensOnlyWarns() throws Exception {
+        attempt(Fence.LOCAL_TX, given -> {
+            given.id = 7L;
+            given.created = Timestamp.from(Instant.ofEpochSecond(1, 123_456_789));
+        });
+
+        Order restored = cancel(Fence.LOCAL_TX);
+        assertThat(restored.id).isEqualTo(7);
+        assertThat(restored.created).isEqualTo(new Timestamp(1123));
+        assertThat(logged.of(TccProblem.TRY_CHANGES_ARGUMENT)).hasSize(1);
     }
 
     @Test
@@ -184,6 +218,8 @@ class GeneratedArgumentsTests {
 
     public static final class Order {
 
+        public final @Nullable Long serial = null;
+        public @Nullable Timestamp created;
         public @Nullable Long id;
         public int number;
         public @Nullable Line gift;

@@ -25,7 +25,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
@@ -38,7 +37,8 @@ import org.springframework.core.env.PropertySource;
 @AutoConfiguration
 @ConditionalOnSwitch(value = "distlock.txn.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(DistributedTransactionProperties.class)
-@Import({DurationBindingConfiguration.class, DiagnosticsConfiguration.class})
+@Import({DurationBindingConfiguration.class, DiagnosticsConfiguration.class, ReactorContextDefault.ReactiveServer.class
+})
 public final class DistributedTransactionAutoConfiguration {
 
     /** Comes after all others: it is only there because somebody has allowed it, perhaps for a test of the rest. */
@@ -58,16 +58,15 @@ public final class DistributedTransactionAutoConfiguration {
 
     @Bean
     @ConditionalOnClass(name = REACTOR)
-    static BeanFactoryPostProcessor distlockReactorContextDefault(
-            ApplicationContext context, ConfigurableEnvironment environment) {
-        return beans -> new ReactorContextDefault(context, environment).apply();
+    static BeanFactoryPostProcessor distlockReactorContextDefault(ConfigurableEnvironment environment) {
+        return beans -> new ReactorContextDefault(beans, environment).apply();
     }
 
     @Bean
     @ConditionalOnClass(name = REACTOR)
     SmartInitializingSingleton distlockReactorContextCheck(
-            ApplicationContext context, ConfigurableEnvironment environment, BeanFactory beans) {
-        return () -> new ReactorContextDefault(context, environment).check(beans);
+            ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
+        return new ReactorContextDefault(beans, environment)::check;
     }
 
     @Bean

@@ -84,8 +84,10 @@ class ReactiveUsersIT {
     /** Spring propagates the context to the coroutines of annotated handlers only. */
     @ParameterizedTest
     @ValueSource(strings = ["/detached", "/routed"])
-    fun coroutineWithoutTheContextIsRejected(path: String) {
-        assertThat(post(path, "ann").body()).contains(IdempotencyProblem.UNKNOWN_USER.tag())
+    fun coroutineWithoutTheContextGetsNoStoredResult(path: String) {
+        assertThat(post(path, "ann").body()).startsWith("invoice")
+
+        assertThat(post(path, "bob").body()).contains(IdempotencyProblem.UNKNOWN_USER.tag())
     }
 
     @Test

@@ -2,10 +2,11 @@ package io.distlock.txn.tcc.codec;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
+import java.time.temporal.Temporal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Date;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -29,7 +30,7 @@ public final class GeneratedArguments {
      * The arguments after a try.
      *
      * @param text the new record; empty if the former one stays
-     * @param lost the paths of generated IDs and other simple values that JSON does not restore
+     * @param lost the paths of generated IDs and other simple values, except times, that JSON does not restore
      * @param outdated the index of an argument with another change that is not recorded
      */
     public record Completed(Optional<String> text, List<String> lost, OptionalInt outdated) {}
@@ -40,8 +41,8 @@ public final class GeneratedArguments {
     /** @param slot a field, or the key of a map */
     private record Generated(Pair pair, @Nullable Object slot, Object value) {}
 
-    /** The slots of each object that had a value before the first attempt. A retry generates the others again. */
-    private final IdentityHashMap<Object, Set<@Nullable Object>> given = new IdentityHashMap<>();
+    /** The values of each object before the first attempt. A retry generates those again that were null or zero. */
+    private final IdentityHashMap<Object, Map<@Nullable Object, Object>> given = new IdentityHashMap<>();
 
     private final List<Pair> pairs = new ArrayList<>();
     private final Set<Object> paired = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -73,10 +74,23 @@ public final class GeneratedArguments {
         OptionalInt outdated = first == null ? OptionalInt.empty() : first.overwritten();
         Map<Boolean, List<Generated>> generated =
                 generated().stream().collect(Collectors.partitioningBy(one -> ObjectState.isValue(one.value())));
-        List<Generated> values = generated.getOrDefault(true, List.of());
+        Map<Boolean, List<Generated>> values = generated.getOrDefault(true, List.of()).stream()
+                .collect(Collectors.partitioningBy(
+                        one -> one.value() instanceof Date || one.value() instanceof Temporal));
+        List<Generated> others = values.getOrDefault(false, List.of());
+        List<Generated> times = values.getOrDefault(true, List.of());
         List<Generated> objects = generated.getOrDefault(false, List.of());
         List<String> lost = new ArrayList<>();
-        Optional<String> text = values.isEmpty() ? Optional.empty() : add(values, codec, lost);
+        Optional<String> text = others.isEmpty() ? Optional.empty() : add(others, codec, lost);
+        // Audit columns are often hidden from JSON, or more precise than it, and identify nothing.
+        List<String> lostWithTimes = new ArrayList<>(lost);
+        if (!times.isEmpty()) {
+            Optional<String> withTimes = add(times, codec, lostWithTimes);
+            text = withTimes.isPresent() ? withTimes : text;
+            if (!lost.containsAll(lostWithTimes)) {
+                outdated = OptionalInt.of(times.get(0).pair().argument());
+            }
+        }
         if (objects.isEmpty()) {
             return new Completed(text, lost, outdated);
         }
@@ -85,7 +99,7 @@ public final class GeneratedArguments {
                 .filter(one -> isLoaded(one.value(), Collections.newSetFromMap(new IdentityHashMap<>())))
                 .toList();
         Optional<String> withObjects = add(loaded, codec, lostWithObjects);
-        boolean isIntact = withObjects.isPresent() && lost.containsAll(lostWithObjects);
+        boolean isIntact = withObjects.isPresent() && lostWithTimes.containsAll(lostWithObjects);
         return new Completed(
                 isIntact ? withObjects : text,
                 lost,
@@ -97,9 +111,9 @@ public final class GeneratedArguments {
     private List<Generated> generated() {
         List<Generated> generated = new ArrayList<>();
         for (Pair pair : pairs) {
-            Set<@Nullable Object> before = given.getOrDefault(pair.original(), Set.of());
+            Map<@Nullable Object, Object> before = given.getOrDefault(pair.original(), Collections.emptyMap());
             valuesOf(pair.original()).forEach((slot, value) -> {
-                if (!before.contains(slot)) {
+                if (ObjectState.isUnset(before.get(slot)) && !value.equals(before.get(slot))) {
                     generated.add(new Generated(pair, slot, value));
                 }
             });
@@ -202,7 +216,7 @@ public final class GeneratedArguments {
         Object original = pair.original();
         if (original instanceof Map<?, ?>
                 || ObjectState.fieldsOf(original.getClass()).stream().anyMatch(GeneratedArguments::isMutable)) {
-            given.computeIfAbsent(original, any -> valuesOf(original).keySet());
+            given.computeIfAbsent(original, GeneratedArguments::valuesOf);
             pairs.add(pair);
         }
     }
@@ -223,7 +237,7 @@ public final class GeneratedArguments {
                     && !ObjectState.isValue(value)
                     && slot instanceof Field field
                     && field.isAnnotationPresent(JsonIgnore.class);
-            if (value != null && !ObjectState.isUnset(value) && !isIgnoredObject) {
+            if (value != null && !isIgnoredObject) {
                 values.put(slot, value);
             }
         });
@@ -249,7 +263,8 @@ public final class GeneratedArguments {
                 .toList();
     }
 
+    /** JPA also writes final fields, such as the ID of a Kotlin entity. */
     private static boolean isMutable(Field field) {
-        return !Modifier.isFinal(field.getModifiers());
+        return !field.getDeclaringClass().isRecord();
     }
 }

@@ -7,7 +7,7 @@ import java.security.Principal;
 import java.util.List;
 import java.util.Optional;
 
-/** Knows the user of the WebFlux request for which a thread works, and reports a thread that may have lost it. Thread-safe. */
+/** Knows the user of the WebFlux request for which a thread works, and withholds stored results from a thread that may have lost it. Thread-safe. */
 final class ReactiveUsers {
 
     /** Set by Reactor's context propagation. It is empty in an anonymous request, and null outside of requests. */
@@ -18,7 +18,6 @@ final class ReactiveUsers {
      * unknown origin is reported.
      */
     private static final List<String> ORIGINS = List.of(
-            "org.springframework.messaging.handler.",
             "org.springframework.kafka.listener.",
             "org.springframework.amqp.rabbit.listener.",
             "org.springframework.jms.listener.",
@@ -50,8 +49,8 @@ final class ReactiveUsers {
                 : principal.flatMap(user -> CurrentPrincipal.userOf(user, problems));
     }
 
-    /** Reports a call that has found no user, unless it is known to have none. */
-    void checkCallWithoutUser(String name) {
+    /** Reports a call that is about to get a stored result, unless its user is known, or it is known to have none. */
+    void checkReplay(String name) {
         if (hasUsers && CURRENT.get() == null && !hasKnownOrigin()) {
             problems.report(IdempotencyProblem.UNKNOWN_USER, name);
         }

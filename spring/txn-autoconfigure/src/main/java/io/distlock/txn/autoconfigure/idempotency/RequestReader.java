@@ -71,9 +71,6 @@ final class RequestReader {
         // The user of a WebFlux request stays out of the fingerprint, which the last release computes without it.
         parameters.users().forEach(index -> data.add(all.get(index)));
         Optional<User> reactive = reactiveUsers.current();
-        if (reactive.isEmpty() && !parameters.hasUser()) {
-            reactiveUsers.checkCallWithoutUser(key.name());
-        }
         return Request.of(key.service(), key.name(), id, null, data)
                 .by(reactive.stream().toList());
     }
@@ -88,6 +85,13 @@ final class RequestReader {
                         IdempotencyProblem.CHANGES_ARGUMENT,
                         key.name(),
                         parameters.nameOf(parameters.data().get(position))));
+    }
+
+    /** Throws if a stored result may be that of another user. */
+    void checkReplay() {
+        if (!parameters.hasUser() && CurrentPrincipal.user(problems).isEmpty()) {
+            reactiveUsers.checkReplay(key.name());
+        }
     }
 
     void reportMismatch() {

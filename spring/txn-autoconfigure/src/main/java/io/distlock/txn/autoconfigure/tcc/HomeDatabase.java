@@ -42,8 +42,11 @@ final class HomeDatabase {
     private final Supplier<List<Object>> tenants;
     private volatile @Nullable List<Object> homeTenants;
 
-    /** @param searchPath empty unless the database is PostgreSQL */
-    private record Locations(DatabaseLocation current, DatabaseLocation branchTable, String searchPath) {}
+    /** The setting and its existing schemas. Each can differ for the same tenant: through another spelling, or a schema that is created later. */
+    private record SearchPath(String setting, String schemas) {}
+
+    /** @param searchPath has empty parts unless the database is PostgreSQL */
+    private record Locations(DatabaseLocation current, DatabaseLocation branchTable, SearchPath searchPath) {}
 
     private HomeDatabase(String manager, DataSource dataSource, Supplier<List<Object>> tenants, Problems problems) {
         this.tenants = tenants;
@@ -108,10 +111,10 @@ final class HomeDatabase {
 
     /** Also finds a tenant that is not first on the path, or that the try has selected itself. Requires {@link #locate}. */
     void requireSearchPath(Connection connection) throws SQLException {
-        String expected = Objects.requireNonNull(home.get()).searchPath();
-        String current = searchPathOf(connection);
-        if (!current.equals(expected)) {
-            reportOther("the search path " + current, expected);
+        SearchPath expected = Objects.requireNonNull(home.get()).searchPath();
+        SearchPath current = searchPathOf(connection);
+        if (!current.schemas().equals(expected.schemas()) && !current.setting().equals(expected.setting())) {
+            reportOther("the search path " + current.schemas(), expected.schemas());
         }
     }
 
@@ -138,13 +141,15 @@ final class HomeDatabase {
         problems.report(TccProblem.OTHER_SCHEMA, new Detail(current), expected, advice());
     }
 
-    private static String searchPathOf(Connection connection) throws SQLException {
+    private static SearchPath searchPathOf(Connection connection) throws SQLException {
         if (DatabaseProduct.of(connection) != DatabaseProduct.POSTGRESQL) {
-            return "";
+            return new SearchPath("", "");
         }
-        try (PreparedStatement select = connection.prepareStatement("SELECT current_schemas(false)");
+        // The role is part of the setting, because "$user" in it names another schema after SET ROLE.
+        try (PreparedStatement select = connection.prepareStatement(
+                        "SELECT current_user || ' ' || current_setting('search_path'), current_schemas(false)");
                 ResultSet row = select.executeQuery()) {
-            return row.next() ? row.getString(1) : "";
+            return row.next() ? new SearchPath(row.getString(1), row.getString(2)) : new SearchPath("", "");
         }
     }
 

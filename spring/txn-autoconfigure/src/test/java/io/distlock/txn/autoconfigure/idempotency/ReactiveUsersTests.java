@@ -5,7 +5,6 @@ import static io.distlock.txn.autoconfigure.idempotency.InvoiceApplication.NEW_T
 import static io.distlock.txn.autoconfigure.idempotency.InvoiceApplication.post;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.txn.autoconfigure.idempotency.InvoiceApplication.Invoices;
@@ -13,6 +12,7 @@ import io.distlock.txn.autoconfigure.idempotency.InvoiceApplication.Response;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,9 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
-import org.springframework.messaging.support.GenericMessage;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import reactor.core.publisher.Hooks;
 
@@ -72,15 +69,15 @@ class ReactiveUsersTests {
     }
 
     @Test
-    void threadWithoutTheContextOfItsRequestIsRejected() {
-        runner.run(context -> assertRejected(post(context, "/future/a", ANN)));
+    void threadWithoutTheContextOfItsRequestGetsNoStoredResult() {
+        runner.run(context -> assertReplayIsRejected(() -> post(context, "/future/a", ANN)));
     }
 
     @Test
-    void callIsRejectedIfReactorDoesNotPropagateItsContext() {
+    void replayIsRejectedIfReactorDoesNotPropagateItsContext() {
         Hooks.disableAutomaticContextPropagation();
 
-        runner.run(context -> assertRejected(post(context, "/elastic/a", ANN)));
+        runner.run(context -> assertReplayIsRejected(() -> post(context, "/elastic/a", ANN)));
     }
 
     @Test
@@ -94,28 +91,25 @@ class ReactiveUsersTests {
     }
 
     @Test
-    void listenersJobsAndTestsRunWithoutAUser() {
+    void jobsAndTestsRunWithoutAUser() {
         runner.run(context -> {
             Invoices invoices = context.getBean(Invoices.class);
             assertThat(post(context, "/direct/a", ANN).status()).isEqualTo(200);
-            InvocableHandlerMethod method = new InvocableHandlerMethod(invoices, "issue", String.class);
-            FutureTask<?> listener = new FutureTask<>(() -> method.invoke(new GenericMessage<>("b"), "b"));
             FutureTask<String> job = new FutureTask<>(() -> invoices.issue("b"));
 
-            NEW_THREAD.execute(listener);
+            String result = invoices.issue("b");
+
             NEW_THREAD.execute(new ScheduledMethodRunnable(job, "run"));
 
-            String result = invoices.issue("b");
-            assertThat(listener).succeedsWithin(TestTimeout.LIMIT).isEqualTo(result);
             assertThat(job).succeedsWithin(TestTimeout.LIMIT).isEqualTo(result);
             assertThat(CompletableFuture.supplyAsync(() -> invoices.issueTo("c", null), NEW_THREAD))
                     .succeedsWithin(TestTimeout.LIMIT);
         });
     }
 
-    private void assertRejected(Response response) {
-        assertThat(response.body()).contains(IdempotencyProblem.UNKNOWN_USER.tag());
-        assertThat(new JdbcTemplate(DatabaseUrl.dataSource(url)).queryForList("SELECT id FROM distlock_txn_request"))
-                .isEmpty();
+    private static void assertReplayIsRejected(Supplier<Response> request) {
+        assertThat(request.get().status()).isEqualTo(200);
+
+        assertThat(request.get().body()).contains(IdempotencyProblem.UNKNOWN_USER.tag());
     }
 }

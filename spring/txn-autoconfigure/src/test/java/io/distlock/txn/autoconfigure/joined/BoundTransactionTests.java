@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -94,6 +95,20 @@ class BoundTransactionTests {
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
         assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
         assertThat(app.notes()).isEmpty();
+    }
+
+    @Test
+    void bindingInAnAfterCommitCallbackPasses() {
+        Transaction transaction = coordinator().begin(ORDER);
+
+        app.inLocal(() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                coordinator().bind(transaction).close();
+            }
+        }));
+
+        assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
     }
 
     @Test

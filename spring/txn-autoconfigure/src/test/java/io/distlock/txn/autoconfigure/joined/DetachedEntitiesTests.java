@@ -127,6 +127,27 @@ class DetachedEntitiesTests {
     }
 
     @Test
+    void changeOfAnOutdatedInstanceIsRejectedAlthoughALaterMethodLoadsItsRow() {
+        assertRejected(UNLISTED, parcels -> {
+            Parcel outdated = parcels.find();
+            parcels.write(() -> parcels.entities.find(Parcel.class, 1).state = "packed");
+            outdated.state = "sent";
+            parcels.write(() -> parcels.entities.find(Parcel.class, 1));
+        });
+    }
+
+    @Test
+    void changedInstanceStaysWatchedAmongMany() {
+        assertRejected(UNLISTED, parcels -> {
+            var unused = parcels.find();
+            parcels.find().state = "sent";
+            for (int i = 0; i < 20; i++) {
+                parcels.write(() -> parcels.entities.find(Parcel.class, 1));
+            }
+        });
+    }
+
+    @Test
     void changeOfAnInverseCollectionPasses() {
         run(UNLISTED, parcels -> {
             Parcel parcel = new Parcel();

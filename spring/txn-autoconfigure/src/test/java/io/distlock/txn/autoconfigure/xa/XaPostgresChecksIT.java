@@ -68,6 +68,7 @@ class XaPostgresChecksIT {
         runner.withPropertyValues(
                         "distlock.txn.log.type=jdbc",
                         "distlock.txn.http.enabled=true",
+                        "distlock.diagnostics.ignore=calls.missing-module",
                         "distlock.diagnostics.reject=database.cannot-prepare")
                 .run(context -> assertThat(context)
                         .getFailure()

@@ -70,10 +70,11 @@ final class LocalOutbox {
 
     /** Whether the thread runs a callback of a transaction that has ended, and has not begun another one there. */
     private boolean followsTransaction() throws SQLException {
-        if (EndedTransaction.isCurrent()) {
-            return !TransactionSynchronizationManager.isSynchronizationActive() || !hooks.isInnermostOpen();
+        boolean isInCallback = EndedTransaction.isCurrent();
+        if (isInCallback && !TransactionSynchronizationManager.isSynchronizationActive()) {
+            return true;
         }
-        if (!hooks.hasInnermostEnded()) {
+        if (isInCallback ? hooks.isInnermostOpen() : !hooks.hasInnermostEnded()) {
             return false;
         }
         for (Object resource :

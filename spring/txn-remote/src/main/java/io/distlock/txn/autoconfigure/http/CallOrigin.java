@@ -1,13 +1,13 @@
 package io.distlock.txn.autoconfigure.http;
 
-import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.manager.CallbackFrames;
 import io.distlock.txn.autoconfigure.manager.OptionalCalls;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
-import io.distlock.txn.engine.TransactionDetails;
+import io.distlock.txn.engine.TransactionProblems;
 import java.util.Optional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The code on whose behalf a call is made, captured on its thread so that another thread can send the call. Immutable.
@@ -23,14 +23,24 @@ public record CallOrigin(Transaction transaction, Optional<RunningStep> step, bo
         // Under JTA, a callback's @Transactional method has a transaction of its own.
         boolean isSeparate = ThreadTransaction.current()
                 .map(thread -> thread.isBypassed() || (thread.isPlainJta() && CallbackFrames.isInAnyCallback()))
-                .orElseGet(CallbackFrames::isInAnyCallback);
+                .orElseGet(() -> isInWritingTransaction() || CallbackFrames.isInAnyCallback());
         return new CallOrigin(transaction, RunningStep.current(), OptionalCalls.areIn(transaction), isSeparate);
+    }
+
+    /** Adds the step or local transaction that has begun on the thread to which this origin was carried. */
+    CallOrigin onThisThread() {
+        return new CallOrigin(transaction, RunningStep.current(), isOptional, isSeparate || isInWritingTransaction());
+    }
+
+    private static boolean isInWritingTransaction() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
     }
 
     /** Whether the application expects a rollback to undo the request. A cancel method undoes those of a try. */
     boolean needsRollback(OutgoingRequest request) {
         return !request.isSafe()
                 && step.isEmpty()
-                && !(TransactionDetails.of(transaction).reported().orElse(null) instanceof Outcome.Committed);
+                && !TransactionProblems.of(transaction).isHandedOver();
     }
 }

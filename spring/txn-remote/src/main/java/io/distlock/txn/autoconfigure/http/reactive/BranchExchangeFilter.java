@@ -38,8 +38,8 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
         return builder.filters(filters -> {
             if (filters.stream().noneMatch(BranchExchangeFilter.class::isInstance)) {
                 filters.add(0, this);
-                builder.defaultRequest(
-                        request -> caller.get().origin().ifPresent(origin -> request.attribute(ORIGIN, origin)));
+                builder.defaultRequest(request ->
+                        caller.get().originOfRequest().ifPresent(origin -> request.attribute(ORIGIN, origin)));
             }
         });
     }
@@ -66,7 +66,7 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
                 .map(CallOrigin.class::cast)
                 .or(() -> context.<Transaction>getOrEmpty(Transaction.class).map(CallOrigin::of))
                 .or(() -> context.getOrEmpty(BlockingOrigin.keyOf(caller.get())))
-                .or(caller.get()::origin);
+                .or(caller.get()::originOfRequest);
     }
 
     private static Mono<ClientResponse> send(BranchCall call, ClientRequest request, ExchangeFunction next) {

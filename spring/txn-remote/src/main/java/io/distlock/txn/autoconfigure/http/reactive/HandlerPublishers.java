@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
 import io.distlock.txn.Transaction;
-import io.distlock.txn.autoconfigure.manager.HandlerPublisher;
+import io.distlock.txn.autoconfigure.manager.ManualBindingCheck;
 import io.micrometer.context.ContextRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.Ordered;
@@ -26,15 +26,13 @@ final class HandlerPublishers implements HandlerAdapter, Ordered {
 
     HandlerPublishers(ObjectProvider<HandlerAdapter> adapters) {
         this.adapters = adapters;
-        ContextRegistry.getInstance().registerThreadLocalAccessor(KEY, HandlerPublisher.CURRENT);
+        ContextRegistry.getInstance().registerThreadLocalAccessor(KEY, ManualBindingCheck.PUBLISHER);
     }
 
     static <T> Mono<T> mark(Mono<T> publisher) {
-        return Mono.deferContextual(context -> context.<Transaction>getOrEmpty(Transaction.class)
-                .map(HandlerPublisher::new)
-                .map(marker ->
-                        publisher.doOnSuccess(any -> marker.succeeded()).contextWrite(own -> own.put(KEY, marker)))
-                .orElse(publisher));
+        return publisher.contextWrite(context -> context.getOrEmpty(Transaction.class)
+                .map(transaction -> context.put(KEY, transaction))
+                .orElse(context));
     }
 
     @Override
