@@ -151,8 +151,7 @@ public final class JdbcDecisionLog implements DecisionLog {
      *
      * @param connection with an open transaction on the database of the log, see {@link #livesIn}
      * @throws CommitRefusedException if the incarnation is fenced or a decision stands already; the transaction has rolled back
-     * @throws SQLException if the database failed: {@link #meansRollback} tells whether the transaction has rolled back, or nobody
-     *     knows and this log will tell
+     * @throws SQLException if the database failed. Unless the exception shows a rollback, the outcome is unknown until this log is read
      * @throws IllegalStateException if the connection commits each statement by itself
      */
     public void commitIn(Connection connection, DecisionRecord commit) throws SQLException {
