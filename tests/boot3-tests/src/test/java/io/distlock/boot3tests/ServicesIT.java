@@ -53,6 +53,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -180,7 +181,10 @@ class ServicesIT {
         String alone = dispatch(service, kind, "none");
 
         assertThat(alone).startsWith(status).contains(text);
-        checkout.run(() -> assertThat(dispatch(service, kind, "none")).isEqualTo(alone));
+        assertThatThrownBy(() -> checkout.run(
+                        () -> assertThat(dispatch(service, kind, "none")).isEqualTo(alone)))
+                .isInstanceOf(UnexpectedRollbackException.class)
+                .hasMessageContaining("[distlock:calls.caught-failure]");
     }
 
     @Test

@@ -99,8 +99,6 @@ class DubboMappedExceptionsIT {
         "stock,no-match-as-mybatis",
         "stock,lookup",
         "stock,audit-before undone",
-        "stock,undone",
-        "stock,lock undone",
         "stock,audit-before read",
         "stock,undone audit-after",
         "account,read",
@@ -114,6 +112,12 @@ class DubboMappedExceptionsIT {
         placeOrder(export(service, "dubbo", "error-codes"), steps);
 
         assertThat(deployment.booked(id)).containsExactly("order");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"undone", "lock undone"})
+    void methodWhoseOnlyWriteIsUndoneRollsBack(String steps) {
+        assertRollsBack(export("stock", "dubbo", "error-codes"), steps);
     }
 
     @ParameterizedTest
