@@ -93,6 +93,17 @@ class GeneratedArgumentsTests {
     }
 
     @Test
+    void hiddenVersionOfANewEntityOnlyWarns() throws Exception {
+        attempt(Fence.LOCAL_TX, given -> {
+            given.id = 7L;
+            given.hidden = 0L;
+        });
+
+        assertThat(cancel(Fence.LOCAL_TX).id).isEqualTo(7);
+        assertThat(logged.of(TccProblem.TRY_CHANGES_ARGUMENT)).hasSize(1);
+    }
+
+    @Test
     void otherValuesStayAsTheyWere() throws Exception {
         order.number = 5;
         order.keys.put("amount", 2);

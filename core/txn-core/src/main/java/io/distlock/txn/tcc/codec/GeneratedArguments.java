@@ -30,7 +30,7 @@ public final class GeneratedArguments {
      * The arguments after a try.
      *
      * @param text the new record; empty if the former one stays
-     * @param lost the paths of generated IDs and other simple values, except times, that JSON does not restore
+     * @param lost the paths of generated IDs and other simple values, except times and zeros, that JSON does not restore
      * @param outdated the index of an argument with another change that is not recorded
      */
     public record Completed(Optional<String> text, List<String> lost, OptionalInt outdated) {}
@@ -75,20 +75,18 @@ public final class GeneratedArguments {
         Map<Boolean, List<Generated>> generated =
                 generated().stream().collect(Collectors.partitioningBy(one -> ObjectState.isValue(one.value())));
         Map<Boolean, List<Generated>> values = generated.getOrDefault(true, List.of()).stream()
-                .collect(Collectors.partitioningBy(
-                        one -> one.value() instanceof Date || one.value() instanceof Temporal));
+                .collect(Collectors.partitioningBy(one -> isAuditValue(one.value())));
         List<Generated> others = values.getOrDefault(false, List.of());
-        List<Generated> times = values.getOrDefault(true, List.of());
+        List<Generated> audit = values.getOrDefault(true, List.of());
         List<Generated> objects = generated.getOrDefault(false, List.of());
         List<String> lost = new ArrayList<>();
         Optional<String> text = others.isEmpty() ? Optional.empty() : add(others, codec, lost);
-        // Audit columns are often hidden from JSON, or more precise than it, and identify nothing.
-        List<String> lostWithTimes = new ArrayList<>(lost);
-        if (!times.isEmpty()) {
-            Optional<String> withTimes = add(times, codec, lostWithTimes);
-            text = withTimes.isPresent() ? withTimes : text;
-            if (!lost.containsAll(lostWithTimes)) {
-                outdated = OptionalInt.of(times.get(0).pair().argument());
+        List<String> lostWithAudit = new ArrayList<>(lost);
+        if (!audit.isEmpty()) {
+            Optional<String> withAudit = add(audit, codec, lostWithAudit);
+            text = withAudit.isPresent() ? withAudit : text;
+            if (!lost.containsAll(lostWithAudit)) {
+                outdated = OptionalInt.of(audit.get(0).pair().argument());
             }
         }
         if (objects.isEmpty()) {
@@ -99,13 +97,18 @@ public final class GeneratedArguments {
                 .filter(one -> isLoaded(one.value(), Collections.newSetFromMap(new IdentityHashMap<>())))
                 .toList();
         Optional<String> withObjects = add(loaded, codec, lostWithObjects);
-        boolean isIntact = withObjects.isPresent() && lostWithTimes.containsAll(lostWithObjects);
+        boolean isIntact = withObjects.isPresent() && lostWithAudit.containsAll(lostWithObjects);
         return new Completed(
                 isIntact ? withObjects : text,
                 lost,
                 isIntact && loaded.size() == objects.size()
                         ? outdated
                         : OptionalInt.of(objects.get(0).pair().argument()));
+    }
+
+    /** A timestamp or a first version is often hidden from JSON, or more precise than it, and does not identify a row. */
+    private static boolean isAuditValue(Object value) {
+        return value instanceof Date || value instanceof Temporal || ObjectState.isUnset(value);
     }
 
     private List<Generated> generated() {
