@@ -1,7 +1,6 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
 import io.distlock.diagnostics.Problems;
-import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.txn.idempotency.Request.User;
 import java.security.Principal;
 import java.util.List;
@@ -30,6 +29,9 @@ final class ReactiveUsers {
             "org.springframework.boot.SpringApplication",
             "org.junit.");
 
+    /** Stored in place of a lost user, so that no anonymous request gets the result. The name of a real user is never blank. */
+    static final User UNKNOWN = new User("", null);
+
     private final Problems problems;
     private volatile boolean hasUsers;
 
@@ -49,11 +51,9 @@ final class ReactiveUsers {
                 : principal.flatMap(user -> CurrentPrincipal.userOf(user, problems));
     }
 
-    /** Reports a call that is about to get a stored result, unless its user is known, or it is known to have none. */
-    void checkReplay(String name) {
-        if (hasUsers && CURRENT.get() == null && !hasKnownOrigin()) {
-            problems.report(IdempotencyProblem.UNKNOWN_USER, name);
-        }
+    /** Whether this thread may work for a user without having the context of the request. */
+    boolean mayBeLost() {
+        return hasUsers && CURRENT.get() == null && !hasKnownOrigin();
     }
 
     private static boolean hasKnownOrigin() {

@@ -46,7 +46,7 @@ final class RequestReader {
         return key;
     }
 
-    Request read(@Nullable Object[] arguments) {
+    Request read(@Nullable Object[] arguments, boolean returnsValue) {
         List<@Nullable Object> all = Arrays.asList(arguments);
         Object id = key.of(all);
         List<@Nullable Object> data = new ArrayList<>();
@@ -70,7 +70,8 @@ final class RequestReader {
 
         // The user of a WebFlux request stays out of the fingerprint, which the last release computes without it.
         parameters.users().forEach(index -> data.add(all.get(index)));
-        Optional<User> reactive = reactiveUsers.current();
+        Optional<User> reactive =
+                returnsValue && isUserUnknown() ? Optional.of(ReactiveUsers.UNKNOWN) : reactiveUsers.current();
         return Request.of(key.service(), key.name(), id, null, data)
                 .by(reactive.stream().toList());
     }
@@ -89,9 +90,15 @@ final class RequestReader {
 
     /** Throws if a stored result may be that of another user. */
     void checkReplay() {
-        if (!parameters.hasUser() && CurrentPrincipal.user(problems).isEmpty()) {
-            reactiveUsers.checkReplay(key.name());
+        if (isUserUnknown()) {
+            problems.report(IdempotencyProblem.UNKNOWN_USER, key.name());
         }
+    }
+
+    private boolean isUserUnknown() {
+        return !parameters.hasUser()
+                && reactiveUsers.mayBeLost()
+                && CurrentPrincipal.user(problems).isEmpty();
     }
 
     void reportMismatch() {

@@ -74,6 +74,17 @@ class ReactiveUsersTests {
     }
 
     @Test
+    void resultOfAnUnknownUserDoesNotReachAnAnonymousRequest() {
+        runner.run(context -> {
+            assertThat(post(context, "/future/a", ANN).status()).isEqualTo(200);
+
+            assertThat(post(context, "/elastic/a", ANONYMOUS).status()).isEqualTo(422);
+        });
+        runner.run(restarted ->
+                assertThat(post(restarted, "/future/a", ANONYMOUS).status()).isEqualTo(422));
+    }
+
+    @Test
     void replayIsRejectedIfReactorDoesNotPropagateItsContext() {
         Hooks.disableAutomaticContextPropagation();
 
