@@ -51,7 +51,7 @@ class RetriedLoginTests {
     @Test
     void repeatedFailuresDoNotReachTheBackoffOfThePool() throws SQLException {
         try (ReservedPool reserved =
-                ReservedPool.over(database, "test", 2, Duration.ofMinutes(2)).orElseThrow()) {
+                ReservedPool.over(database, "test", 1, Duration.ofMinutes(2)).orElseThrow()) {
             HikariDataSource pool = (HikariDataSource) reserved.dataSource();
             AtomicInteger attemptsOfThePool = new AtomicInteger();
             pool.setDataSource(new DelegatingDataSource(pool.getDataSource()) {
@@ -64,6 +64,7 @@ class RetriedLoginTests {
             try (Connection first = pool.getConnection()) {
                 attemptsOfThePool.set(0);
                 failures.addAll(List.of(REFUSED, REFUSED, REFUSED, REFUSED));
+                allowSecondConnection(reserved);
 
                 try (Connection second = pool.getConnection()) {
                     assertThat(second).isNotSameAs(first);
@@ -96,10 +97,11 @@ class RetriedLoginTests {
                     return super.getConnection();
                 }
             });
-            try (ReservedPool reserved = ReservedPool.like(original, "test", 2, Duration.ofMinutes(2))
+            try (ReservedPool reserved = ReservedPool.like(original, "test", 1, Duration.ofMinutes(2))
                             .orElseThrow();
                     Connection first = reserved.dataSource().getConnection()) {
                 failures.addAll(List.of(REFUSED, REFUSED));
+                allowSecondConnection(reserved);
 
                 try (Connection second = reserved.dataSource().getConnection()) {
                     assertThat(second).isNotSameAs(first);
@@ -136,5 +138,10 @@ class RetriedLoginTests {
 
         assertThatThrownBy(login::getConnection).hasMessage(REFUSED);
         assertThatThrownBy(login::getConnection).hasMessage(REFUSED);
+    }
+
+    /** A pool with room can open a second connection while its first caller is still waking up. */
+    private static void allowSecondConnection(ReservedPool reserved) {
+        ((HikariDataSource) reserved.dataSource()).setMaximumPoolSize(2);
     }
 }
