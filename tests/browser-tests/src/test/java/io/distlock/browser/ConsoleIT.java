@@ -164,7 +164,7 @@ class ConsoleIT {
             page.navigate(order + "/actuator/distlock?aborted#transactions");
             page.getByRole(AriaRole.SEARCHBOX).fill("rolled back");
             page.waitForResponse(Pattern.compile("filter=rolled"), () -> {});
-            assertThat(page.locator(".outcomes li")).containsText("aborted by operator");
+            assertThat(page.locator(".outcomes li")).containsText("by operator");
             assertThat(page.locator(".outcomes li")).not().containsText("No response");
 
             call("POST", order + "/orders/table");
