@@ -5,7 +5,6 @@ import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.ValueBindHandler;
 import io.micrometer.context.ContextRegistry;
 import java.util.Map;
-import java.util.UUID;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Configuration;
@@ -70,8 +69,8 @@ record ReactorContextDefault(ConfigurableListableBeanFactory beans, Configurable
     /** Tries the hook, because older versions of Reactor do not reveal whether it is active. */
     private static final class Probe {
 
-        static boolean restoresThreadLocals() {
-            String key = "distlock.probe." + UUID.randomUUID();
+        static synchronized boolean restoresThreadLocals() {
+            String key = Probe.class.getName();
             ThreadLocal<Boolean> restored = new ThreadLocal<>();
             ContextRegistry.getInstance().registerThreadLocalAccessor(key, restored);
             try {
