@@ -207,7 +207,13 @@ class HttpBranchIT {
             return gateway.forward(request, services.pod("payment").port());
         };
 
-        services.transact(() -> clients.postTo(stranger.url().replace("localhost", "127.0.0.1") + "/nothing"));
+        String url = stranger.url().replace("localhost", "127.0.0.1") + "/nothing";
+
+        services.transact(() -> clients.webClient()
+                .get()
+                .uri(url)
+                .exchangeToMono(response -> response.toBodilessEntity())
+                .block());
 
         assertThat(seen).hasSize(1);
         assertThat(seen.get(0).headers().firstValue(RemoteHeaders.CONTEXT)).isEmpty();

@@ -103,15 +103,15 @@ class SecuredBranchIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"stock", "payment"})
-    void refusalBeforeAnyWorkDoomsNothingIfTheCallerGoesOn(String service) throws Exception {
-        services.transact(() -> {
-            call(service, "/work/goes-on");
-            return catchThrowable(() -> clients.post(service, "/work/never"));
-        });
+    void refusalBeforeAnyWorkRollsBackEvenIfTheCallerGoesOn(String service) {
+        assertThatExceptionOfType(TransactionRolledBackException.class)
+                .isThrownBy(() -> services.transact(() -> {
+                    call(service, "/work/goes-on");
+                    return catchThrowable(() -> clients.post(service, "/work/never"));
+                }))
+                .withMessageContaining("returned 401");
 
-        await().atMost(TestTimeout.LIMIT)
-                .untilAsserted(() ->
-                        assertThat(services.pod(service).states("goes-on")).containsExactly("booked"));
+        assertNothing(service, "goes-on");
         assertNothing(service, "never");
     }
 
