@@ -10,15 +10,10 @@ import io.distlock.digest.Sha256;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +37,6 @@ import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.jsontype.impl.DefaultTypeResolverBuilder;
 import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.node.POJONode;
 import tools.jackson.databind.ser.impl.FailingSerializer;
 
 /**
@@ -50,9 +44,6 @@ import tools.jackson.databind.ser.impl.FailingSerializer;
  * are null or the scale of a decimal. Getters are ignored, because they can compute another value each time. The digests are stored. Thread-safe.
  */
 public final class Digest {
-
-    /** A multiple of three, so that Base64 pads only the last chunk. */
-    private static final int CHUNK_BYTES = 3 * 4096;
 
     private static final Digest EXACT = new Digest(false, false);
     private static final Digest WITHOUT_DEFAULTS = new Digest(true, false);
@@ -112,7 +103,7 @@ public final class Digest {
     private String hash(String subject, Object value) {
         try {
             MessageDigest digest = Sha256.newDigest();
-            write(
+            CanonicalJson.write(
                     mapper.valueToTree(value),
                     text -> digest.update(ArgumentCodec.escapeHalves(text).getBytes(StandardCharsets.UTF_8)));
             return HexFormat.of().formatHex(digest.digest());
@@ -124,45 +115,10 @@ public final class Digest {
         }
     }
 
-    private String canonical(JsonNode node) {
+    private static String canonical(JsonNode node) {
         StringBuilder text = new StringBuilder();
-        write(node, text::append);
+        CanonicalJson.write(node, text::append);
         return text.toString();
-    }
-
-    /** Writes the canonical JSON in pieces, so that large arguments are never in memory as one text. No piece splits a character. */
-    private void write(JsonNode node, Consumer<String> out) {
-        if (node.isObject()) {
-            Map<String, JsonNode> sorted = new TreeMap<>();
-            node.forEachEntry((name, value) -> sorted.put(mapper.writeValueAsString(name) + ":", value));
-            out.accept("{");
-            String separator = "";
-            for (Map.Entry<String, JsonNode> property : sorted.entrySet()) {
-                out.accept(separator + property.getKey());
-                write(property.getValue(), out);
-                separator = ",";
-            }
-            out.accept("}");
-        } else if (node.isArray()) {
-            out.accept("[");
-            for (int i = 0; i < node.size(); i++) {
-                out.accept(i == 0 ? "" : ",");
-                write(node.get(i), out);
-            }
-            out.accept("]");
-        } else if (node instanceof POJONode embedded && embedded.getPojo() instanceof byte[] bytes) {
-            out.accept("\"");
-            for (int from = 0; from < bytes.length; from += CHUNK_BYTES) {
-                byte[] chunk = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + CHUNK_BYTES));
-                out.accept(Base64.getEncoder().encodeToString(chunk));
-            }
-            out.accept("\"");
-        } else {
-            out.accept(
-                    node.isBigDecimal()
-                            ? node.decimalValue().stripTrailingZeros().toString()
-                            : node.toString());
-        }
     }
 
     /** Ignores the annotations that hide, mask or shorten a field in responses. Those that break cycles still apply. */
