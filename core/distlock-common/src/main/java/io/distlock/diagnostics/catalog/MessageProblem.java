@@ -80,12 +80,12 @@ public enum MessageProblem implements Problem {
             "If they need that logic, move it to %s. Otherwise, name a template without it with withTemplate()"),
 
     /**
-     * Messages are ordered, but the Kafka producer has a partitioner that ignores keys, or no idempotence, or the RocketMQ template selects
-     * queues at random. The messages of a key can lose their order.
+     * An ordered message has a key, but the Kafka producer has a partitioner that ignores keys, or the RocketMQ template selects queues at
+     * random. Consumers would receive the messages of that key in any order.
      */
     ORDER_NOT_KEPT(
-            WARN,
-            "The messages of %s '%s' can lose their order, because %s %s.",
+            REJECTED,
+            "The messages of %s '%s' would lose their order, because %s spreads a key over several %s.",
             "Remove that setting, name a template without it with withTemplate(), or set distlock.txn.messages.ordered=false"),
 
     /**

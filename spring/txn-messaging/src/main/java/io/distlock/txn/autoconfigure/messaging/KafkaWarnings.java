@@ -58,18 +58,12 @@ final class KafkaWarnings {
         inspected.add(new Route(name, factory));
     }
 
-    /** Only warns, because overriding these settings would move records to other partitions, or need another permission. */
+    /** Overriding such a setting would move records to other partitions. */
     void checkOrder(String name, Map<String, Object> config, ProducerRecord<byte[], byte[]> record) {
-        if (!isOrdered || record.key() == null) {
-            return;
-        }
-        if (record.partition() == null) {
+        if (isOrdered && record.key() != null && record.partition() == null) {
             settingThatIgnoresKeys(config)
-                    .ifPresent(setting -> warnOfOrder(name, setting, "spreads a key over several partitions"));
-        }
-        if (has(config, ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, "false")
-                && !has(config, ProducerConfig.RETRIES_CONFIG, "0")) {
-            warnOfOrder(name, "enable.idempotence=false", "lets a request that has timed out arrive after later ones");
+                    .ifPresent(setting -> problems.report(
+                            MessageProblem.ORDER_NOT_KEPT, "KafkaTemplate", name, setting, "partitions"));
         }
     }
 
@@ -77,7 +71,8 @@ final class KafkaWarnings {
     private static Optional<String> settingThatIgnoresKeys(Map<String, Object> config) {
         Object partitioner = config.get(ProducerConfig.PARTITIONER_CLASS_CONFIG);
         if (partitioner == null) {
-            return has(config, ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG, "true")
+            Object ignoresKeys = config.get(ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG);
+            return Boolean.parseBoolean(String.valueOf(ignoresKeys).trim())
                     ? Optional.of("partitioner.ignore.keys=true")
                     : Optional.empty();
         }
@@ -85,14 +80,5 @@ final class KafkaWarnings {
                 ? known.getName()
                 : partitioner.toString().trim();
         return type.endsWith(".DefaultPartitioner") ? Optional.empty() : Optional.of("partitioner.class=" + type);
-    }
-
-    private void warnOfOrder(String name, String setting, String effect) {
-
-        problems.report(MessageProblem.ORDER_NOT_KEPT, "KafkaTemplate", name, setting, effect);
-    }
-
-    private static boolean has(Map<String, Object> config, String name, String value) {
-        return String.valueOf(config.get(name)).trim().equalsIgnoreCase(value);
     }
 }

@@ -66,6 +66,9 @@ final class RocketBroker implements MessageBroker<RocketMessage> {
 
         Message converted = RocketConversion.convert(template, message, id, context);
         Map<String, String> fields = RocketFields.of(converted, message.key());
+        if (fields.containsKey(StoredMessage.KEY)) {
+            warnings.checkOrder(name, template);
+        }
         try {
             Validators.checkMessage(converted, producer);
         } catch (MQClientException e) {

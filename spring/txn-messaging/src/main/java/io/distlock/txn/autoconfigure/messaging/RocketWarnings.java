@@ -39,15 +39,15 @@ final class RocketWarnings {
         if (!hooks.isEmpty()) {
             problems.report(MessageProblem.HOOK_WITHOUT_CONTEXT, name, String.join(", ", hooks));
         }
+        inspected.add(name);
+    }
+
+    /** Called for each message with a key. */
+    void checkOrder(String name, RocketMQTemplate template) {
         if (isOrdered && template.getMessageQueueSelector() instanceof SelectMessageQueueByRandom) {
             problems.report(
-                    MessageProblem.ORDER_NOT_KEPT,
-                    "RocketMQTemplate",
-                    name,
-                    "SelectMessageQueueByRandom",
-                    "spreads a key over several queues");
+                    MessageProblem.ORDER_NOT_KEPT, "RocketMQTemplate", name, "SelectMessageQueueByRandom", "queues");
         }
-        inspected.add(name);
     }
 
     /** The client's own hooks record its message traces. */

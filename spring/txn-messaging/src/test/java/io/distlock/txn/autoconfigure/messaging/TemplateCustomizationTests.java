@@ -76,18 +76,26 @@ class TemplateCustomizationTests {
     @ParameterizedTest
     @CsvSource({
         "partitioner.class, org.apache.kafka.clients.producer.RoundRobinPartitioner",
-        "partitioner.ignore.keys, true",
-        "enable.idempotence, false"
+        "partitioner.ignore.keys, true"
     })
-    void settingThatDefeatsTheOrderIsReportedOnce(String name, String value, CapturedOutput output) {
+    void settingThatDefeatsTheOrderIsRejectedEachTime(String name, String value) {
         beans.registerSingleton("template", new KafkaTemplate<>(factory(Map.of(name, value))));
 
-        store(KEYED);
+        for (int i = 0; i < 2; i++) {
+            assertThatRuntimeException()
+                    .isThrownBy(() -> store(KEYED))
+                    .withMessageContainingAll(MessageProblem.ORDER_NOT_KEPT.tag(), "'template'", name + "=" + value);
+        }
+    }
+
+    /** With one request in flight, only a duplicate can arrive late. */
+    @Test
+    void producerWithoutIdempotenceIsAccepted(CapturedOutput output) {
+        beans.registerSingleton("template", new KafkaTemplate<>(factory(Map.of("enable.idempotence", "false"))));
+
         store(KEYED);
 
-        assertThat(output)
-                .containsOnlyOnce(MessageProblem.ORDER_NOT_KEPT.tag())
-                .contains("'template'", name + "=" + value);
+        assertThat(output).doesNotContain(WARNING);
     }
 
     @Test

@@ -169,17 +169,25 @@ class RocketSerializationTests {
 
     @Test
     @SuppressWarnings("deprecation") // as applications register hooks
-    void hookAndRandomSelectorAreReported(CapturedOutput output) {
+    void hookIsReported(CapturedOutput output) {
         RocketMQTemplate template = register(new RocketMQTemplate());
-        template.setMessageQueueSelector(new SelectMessageQueueByRandom());
         template.getProducer().getDefaultMQProducerImpl().registerSendMessageHook(new TenantHook());
 
         var unused = List.of(delivered(TEA), delivered(TEA));
 
         assertThat(output.getAll())
                 .containsOnlyOnce(MessageProblem.HOOK_WITHOUT_CONTEXT.tag())
-                .containsOnlyOnce(MessageProblem.ORDER_NOT_KEPT.tag())
                 .contains("TenantHook");
+    }
+
+    @Test
+    void randomSelectorIsRejectedOnlyForAMessageWithAKey() {
+        register(new RocketMQTemplate()).setMessageQueueSelector(new SelectMessageQueueByRandom());
+
+        assertThatRuntimeException()
+                .isThrownBy(() -> delivered(TEA.withKey(1)))
+                .withMessageContaining(MessageProblem.ORDER_NOT_KEPT.tag());
+        assertThat(new String(delivered(TEA).getBody(), UTF_8)).isEqualTo("tea");
     }
 
     @Test
