@@ -17,6 +17,7 @@ import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.Version;
 import java.util.ArrayList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -115,15 +116,22 @@ class DetachedEntitiesTests {
         assertThat(states()).containsExactly("sent");
     }
 
-    @Test
-    void changeOfTheFirstOfManyInstancesIsRejected() {
-        assertRejected(UNLISTED, parcels -> {
-            Parcel first = parcels.find();
-            for (int i = 0; i < 20; i++) {
-                parcels.write(() -> parcels.entities.find(Parcel.class, 1));
-            }
-            first.state = "sent";
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 10, 19})
+    void changeOfAnyOfManyInstancesIsRejected(int index) {
+        assertRejected(UNLISTED, parcels -> findMany(parcels).get(index).state = "sent");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 10, 19})
+    void savedChangeOfAnyOfManyInstancesPasses(int index) {
+        run(UNLISTED, parcels -> {
+            Parcel parcel = findMany(parcels).get(index);
+            parcel.state = "sent";
+            parcels.write(() -> parcels.entities.merge(parcel));
         });
+
+        assertThat(states()).containsExactly("sent");
     }
 
     @Test
@@ -251,6 +259,14 @@ class DetachedEntitiesTests {
             parcels.write(() -> {});
             parcel.state = "sent";
         });
+    }
+
+    private static List<Parcel> findMany(Parcels parcels) {
+        List<Parcel> instances = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            parcels.write(() -> instances.add(parcels.entities.find(Parcel.class, 1)));
+        }
+        return instances;
     }
 
     private void assertRejected(String services, Consumer<Parcels> method) {
