@@ -4,7 +4,6 @@ import io.distlock.spring.LibraryInternals;
 import java.util.function.Predicate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.incrementer.AbstractColumnMaxValueIncrementer;
-import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.ClassUtils;
 
@@ -14,7 +13,7 @@ final class CallStack {
     /** Enough for several wrappers and routers between a library and its pool. */
     private static final int FRAMES_MAX = 48;
 
-    /** Enough to get from a pool's proxy to the manager that looks for its connection. */
+    /** Enough to get from a pool's proxy to the code that asks for its resource key. */
     private static final int LOOKUP_FRAMES_MAX = 24;
 
     private static final String HIBERNATE_ISOLATED_WORK =
@@ -39,17 +38,6 @@ final class CallStack {
         return includes(type -> AbstractColumnMaxValueIncrementer.class.isAssignableFrom(type)
                 || type.getName().equals(HIBERNATE_ISOLATED_WORK)
                 || type.getName().startsWith(SHEDLOCK_PROVIDERS));
-    }
-
-    /** Whether a manager that is not a bean is looking for its transaction. */
-    static boolean includesUnobservedManager() {
-        return STACK.walk(frames -> frames.limit(LOOKUP_FRAMES_MAX)
-                        .filter(frame -> frame.getDeclaringClass() == ManagerSubclass.class
-                                || frame.getDeclaringClass() == AbstractPlatformTransactionManager.class)
-                        .findFirst()
-                        .filter(frame -> frame.getMethodName().equals("getTransaction"))
-                        .isPresent())
-                && !includesIsolatedWork();
     }
 
     /** Whether Spring asks for a resource key through a second AOP proxy. */

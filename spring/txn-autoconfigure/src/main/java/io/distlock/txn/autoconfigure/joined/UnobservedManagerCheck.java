@@ -43,18 +43,6 @@ final class UnobservedManagerCheck implements LocalTransactionObserver {
         }
     }
 
-    /** Its {@code NOT_SUPPORTED} leaves no other trace where Spring has synchronization, but no local transaction. */
-    @Override
-    public void beforeConnectionLookup(Object pool) {
-        if (TransactionSynchronizationManager.isSynchronizationActive()
-                && !locals.isInLocalTransaction()
-                && locals.isJoining()
-                && !locals.isLookingUp()
-                && CallStack.includesUnobservedManager()) {
-            problems.reportAtCommitWithName(JoinedProblem.UNOBSERVED_MANAGER);
-        }
-    }
-
     private void checkSynchronization() {
         if (!TransactionSynchronizationManager.isSynchronizationActive()) {
             return;

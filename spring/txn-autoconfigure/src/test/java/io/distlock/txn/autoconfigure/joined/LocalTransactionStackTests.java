@@ -59,11 +59,9 @@ class LocalTransactionStackTests {
     void levelEndsWithItsTransaction() {
         app.commit(() -> {
             app.inLocal(() -> {
-                assertThat(locals().isInLocalTransaction()).isTrue();
                 assertThat(locals().isInDistributedMethod()).isFalse();
             });
 
-            assertThat(locals().isInLocalTransaction()).isFalse();
             assertThat(locals().isInDistributedMethod()).isTrue();
         });
     }

@@ -20,7 +20,7 @@ class UnobservedManagerCheckTests {
     static final SharedApplication app = SharedApplication.joined().rejecting(JoinedProblem.UNOBSERVED_MANAGER);
 
     @ParameterizedTest
-    @ValueSource(ints = {PROPAGATION_REQUIRED, PROPAGATION_REQUIRES_NEW, PROPAGATION_NOT_SUPPORTED})
+    @ValueSource(ints = {PROPAGATION_REQUIRED, PROPAGATION_REQUIRES_NEW})
     void sqlUnderAManagerThatIsNoBeanIsRejected(int propagation) {
         app.assertRejects(JoinedProblem.UNOBSERVED_MANAGER, () -> insertUnobserved(propagation));
     }
