@@ -72,12 +72,7 @@ public enum SqlEffect {
     /** Words that make {@code share} a lock mode and not a column. */
     private static final Set<String> BEFORE_SHARE = words("for key in");
 
-    /** The least effect of the statement that a method of {@link java.sql.Connection} creates. An updatable result set can write. */
-    public static SqlEffect ofCreation(Method creator, @Nullable Object @Nullable [] arguments) {
-        return ofArguments(arguments).and(isUpdatable(creator, arguments) ? UNKNOWN : READ);
-    }
-
-    /** Whether that statement returns updatable result sets. */
+    /** Whether a method of {@link java.sql.Connection} creates a statement with updatable result sets, which can write. */
     public static boolean isUpdatable(Method creator, @Nullable Object @Nullable [] arguments) {
         int concurrency = creator.getName().equals("createStatement") ? 1 : 2;
         return arguments != null

@@ -5,12 +5,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** The SQL of a statement, and what it reveals. It is read on demand, and once for all executions. Confined to one thread at a time. */
+/** The SQL of a statement, and what it reveals. It is read on demand, and once for all executions. Thread-safe. */
 public final class StatementText {
 
     private static final Pattern NOT_CODE = Pattern.compile("'[^']*+'|/\\*.*?(?:\\*/|\\z)|--[^\\n]*+", Pattern.DOTALL);
@@ -34,11 +36,9 @@ public final class StatementText {
     private final SqlEffect effect;
     private final String sql;
 
-    private @Nullable String code;
-    private @Nullable SqlNames names;
-    private boolean isParsed;
-    private @Nullable SqlNames namesInCode;
-    private boolean isCodeParsed;
+
+    /** The result of each lambda that was passed to {@link #once}. */
+    private final Map<Function<StatementText, ?>, Object> facts = new ConcurrentHashMap<>();
 
     /** @param sql for a batch, its statements separated by semicolons */
     public StatementText(SqlEffect effect, String sql) {
@@ -60,24 +60,17 @@ public final class StatementText {
 
     /** The text in lower case, without comments and string literals. */
     String code() {
-        if (code == null) {
-            code = NOT_CODE.matcher(sql).replaceAll(" ").toLowerCase(Locale.ROOT);
-        }
-        return code;
+        return once(text -> NOT_CODE.matcher(text.sql).replaceAll(" ").toLowerCase(Locale.ROOT));
     }
 
     /** Empty for procedure calls, DDL, unusual names, and text that the supported databases would split differently. */
     public Optional<SqlNames> names() {
-        if (!isParsed) {
-            names = SqlNames.of(sql).orElse(null);
-            isParsed = true;
-        }
-        return Optional.ofNullable(names);
+        return once(text -> SqlNames.of(text.sql));
     }
 
     /** The {@linkplain SqlNames#keyOf keys} of the application's tables that it changes. Misses views, routines and triggers. */
     public List<String> writtenTables() {
-        return effect == SqlEffect.READ ? List.of() : keysOf(tables().stream().flatMap(all -> all.targets().stream()));
+        return effect == SqlEffect.READ ? List.of() : once(text -> keysOf(text.tables().stream().flatMap(all -> all.targets().stream())));
     }
 
     /** Whether it certainly changes rows, also after {@code WITH}. */
@@ -92,8 +85,8 @@ public final class StatementText {
 
     /** As {@link #writtenTables}, for the tables on whose rows its result depends. */
     public List<String> readTables() {
-        return keysOf(tables().stream().flatMap(all -> all.tables().stream()
-                .filter(table -> all.readsTargets() || !all.targets().contains(table))));
+        return once(text -> keysOf(text.tables().stream().flatMap(all -> all.tables().stream()
+                .filter(table -> all.readsTargets() || !all.targets().contains(table)))));
     }
 
     /** Whether its result can depend on existing rows, also through a routine. False for a plain insert. */
@@ -108,8 +101,7 @@ public final class StatementText {
 
     /** Whether it is an insert that adds a row unless it fails. */
     public boolean alwaysInserts() {
-        return INSERT.matcher(code()).lookingAt()
-                && !CONDITIONAL.matcher(code()).find();
+        return once(text -> INSERT.matcher(text.code()).lookingAt() && !CONDITIONAL.matcher(text.code()).find());
     }
 
     /** Whether it may write although its {@link #effect} is unknown, as a routine can. False for a locking read and a plain setting. */
@@ -127,28 +119,28 @@ public final class StatementText {
 
     /** Whether a query may lock the rows that it reads. */
     public boolean mayLock() {
-        return LOCKING.matcher(sql).find();
+        return once(text -> LOCKING.matcher(text.sql).find());
     }
 
     /** Whether it asks for the rows of the previous statement, so that no other may run in between. */
     public boolean usesRowCount() {
-        return ROW_COUNT.matcher(sql).find();
+        return once(text -> ROW_COUNT.matcher(text.sql).find());
     }
 
     /** Whether it is a COMMIT, or a script with one. */
     public boolean commitsOn(Connection connection) throws SQLException {
         return effect != SqlEffect.READ
-                && (SqlEffect.commits(sql)
-                        || (SqlEffect.endsOnPostgres(sql) && DatabaseProduct.POSTGRESQL.isBehind(connection)));
+                && (once(text -> SqlEffect.commits(text.sql))
+                        || (once(text -> SqlEffect.endsOnPostgres(text.sql)) && DatabaseProduct.POSTGRESQL.isBehind(connection)));
     }
 
     /** Whether MySQL and MariaDB commit the open transaction before it, as they do for DDL. */
     public boolean commitsOnMySql() {
-        return effect != SqlEffect.READ && SqlEffect.commitsOnMySql(sql);
+        return effect != SqlEffect.READ && once(text -> SqlEffect.commitsOnMySql(text.sql));
     }
 
     public List<String> localSettings() {
-        return effect == SqlEffect.UNKNOWN || callsSetConfig() ? SettingNames.namesIn(sql) : List.of();
+        return effect == SqlEffect.UNKNOWN || callsSetConfig() ? once(text -> List.copyOf(SettingNames.namesIn(text.sql))) : List.of();
     }
 
     public boolean hasUnnamedLocalSetting() {
@@ -161,7 +153,7 @@ public final class StatementText {
     }
 
     public boolean isDml() {
-        return DML.matcher(code()).lookingAt();
+        return once(text -> DML.matcher(text.code()).lookingAt());
     }
 
     /** Includes keywords that precede a parenthesis. */
@@ -195,14 +187,18 @@ public final class StatementText {
 
     /** Warnings need no certainty, so for them the databases may disagree about a comment or literal. */
     private Optional<SqlNames> tables() {
-        if (names().isPresent()) {
-            return names();
+        return once(text -> text.names().or(() -> SqlNames.of(text.code())));
+    }
+
+    /** @param reader a lambda that captures nothing, so that it is the same object each time */
+    @SuppressWarnings("unchecked") // each value is the result of its key
+    private <T> T once(Function<StatementText, T> reader) {
+        T fact = (T) facts.get(reader);
+        if (fact == null) {
+            fact = reader.apply(this); // it may need other facts, which computeIfAbsent forbids
+            facts.put(reader, fact);
         }
-        if (!isCodeParsed) {
-            namesInCode = SqlNames.of(code()).orElse(null);
-            isCodeParsed = true;
-        }
-        return Optional.ofNullable(namesInCode);
+        return fact;
     }
 
     private static List<String> keysOf(Stream<String> tables) {

@@ -6,6 +6,7 @@ import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.conflict.TableConflicts;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.spi.Vote;
+import io.distlock.txn.sql.StatementText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -27,11 +29,17 @@ public final class JoinedPool {
     /** More connections than a pool usually has. The cache is emptied beyond that, to drop those that were closed. */
     private static final int SESSIONS_MAX = 256;
 
+    /** Bounds the memory of the texts. Their cache is emptied when it is full. */
+    private static final int TEXTS_MAX = 512;
+
+    private static final int TEXT_LENGTH_MAX = 4096;
+
     private final XaParticipant participant;
     private final DataSource pool;
     private final DatabaseWrites.Database database;
     private final Map<Connection, PlainSession> sessions = Collections.synchronizedMap(new IdentityHashMap<>());
 
+    private final Map<String, StatementText> texts = new ConcurrentHashMap<>();
     private volatile int defaultIsolation = Connection.TRANSACTION_NONE;
 
     public JoinedPool(XaParticipant participant, DataSource pool) {
@@ -116,6 +124,14 @@ public final class JoinedPool {
             defaultIsolation = unchanged.getTransactionIsolation();
         }
         return defaultIsolation;
+    }
+
+    /** Cached, because an application prepares the same statements in each transaction. */
+    public StatementText textOf(String sql) {
+        if (texts.size() >= TEXTS_MAX) {
+            texts.clear();
+        }
+        return sql.length() > TEXT_LENGTH_MAX ? StatementText.of(sql) : texts.computeIfAbsent(sql, StatementText::of);
     }
 
     /** Cached, because identifying a MySQL session takes a query. */

@@ -289,14 +289,12 @@ public final class ArgumentCodec {
         StringBuilder escaped = new StringBuilder();
         int kept = 0;
         for (int i = 0; i < text.length(); i++) {
-            int c = text.codePointAt(i);
-            if (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE) {
-                escaped.append(text, kept, i)
-                        .append("\\u")
-                        .append(HexFormat.of().toHexDigits((char) c));
-                kept = i + 1;
-            } else if (Character.isSupplementaryCodePoint(c)) {
+            char c = text.charAt(i);
+            if (Character.isHighSurrogate(c) && Character.isSupplementaryCodePoint(text.codePointAt(i))) {
                 i++;
+            } else if (Character.isSurrogate(c)) {
+                escaped.append(text, kept, i).append("\\u").append(HexFormat.of().toHexDigits(c));
+                kept = i + 1;
             }
         }
         return kept == 0 ? text : escaped.append(text, kept, text.length()).toString();

@@ -322,9 +322,10 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         if (!isIsolated()) {
             work.context().beforeStatement();
         }
-        StatementText text = new StatementText(
-                SqlEffect.ofCreation(method, arguments),
-                arguments != null && arguments[0] instanceof String sql ? sql : "");
+        StatementText text = arguments != null && arguments[0] instanceof String sql ? pool.textOf(sql) : new StatementText(SqlEffect.READ, "");
+        if (SqlEffect.isUpdatable(method, arguments)) {
+            text = new StatementText(text.effect().and(SqlEffect.UNKNOWN), text.sql());
+        }
         // A prepared statement can write a large object before it is executed.
         boolean isPrepared = !method.getName().equals("createStatement");
         BorrowedConnection target = isPrepared ? begin(text.effect()) : configure(current());
