@@ -1,12 +1,9 @@
 package io.distlock.documentation.snippet.order;
 
 import io.distlock.txn.DistributedTransaction;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.transaction.annotation.Transactional;
 
 /** The methods of the order service that the manual shows. */
 abstract class OrderSteps {
@@ -49,41 +46,6 @@ abstract class OrderSteps {
                 log.warn("No points for order {}", order.id(), e); // the order stands without its points
             }
             stock.deduct(order.item(), order.quantity());
-        }
-    }
-
-    abstract static class SecondDatabase extends OrderSteps {
-
-        private final StockClient stock;
-        private final JdbcClient billing;
-
-        SecondDatabase(StockClient stock, JdbcClient billing) {
-            this.stock = stock;
-            this.billing = billing;
-        }
-
-        @DistributedTransaction
-        @Transactional
-        public void place(Order order) {
-            insert(order);
-            billing.sql("INSERT INTO invoice (order_id, amount) VALUES (?, ?)")
-                    .params(order.id(), order.amount())
-                    .update();
-            stock.deduct(order.item(), order.quantity());
-        }
-    }
-
-    static class RepeatedCalls {
-
-        private final StockClient stock;
-
-        RepeatedCalls(StockClient stock) {
-            this.stock = stock;
-        }
-
-        @DistributedTransaction
-        public void combined() {
-            stock.deductAll(List.of("book", "book")); // one call, so one branch
         }
     }
 }

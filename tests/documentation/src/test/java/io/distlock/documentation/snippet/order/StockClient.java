@@ -1,11 +1,7 @@
 package io.distlock.documentation.snippet.order;
 
-import java.util.List;
-
-/** Stands for the Feign client of the tutorial, with the operations that the guide adds. */
+/** Stands for the Feign client of the tutorial. */
 interface StockClient {
 
     void deduct(String item, int quantity);
-
-    void deductAll(List<String> items);
 }
