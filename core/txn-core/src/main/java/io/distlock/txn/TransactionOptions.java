@@ -19,7 +19,7 @@ public record TransactionOptions(
         boolean rollbackOnBranchFailure,
         boolean independentCalls) {
 
-    /** What applies if nothing else is said. */
+    /** The timeout of {@link #of}. Spring's coordinator bean replaces it with {@code distlock.txn.timeout}. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     private static final int NAME_LENGTH_MAX = 128;
@@ -37,7 +37,7 @@ public record TransactionOptions(
         }
     }
 
-    /** 30 seconds, synchronous, doomed by any branch that fails. */
+    /** Returns options with the {@linkplain #DEFAULT_TIMEOUT default timeout} and synchronous completion. A failed branch rolls back. */
     public static TransactionOptions of(String name) {
         return new TransactionOptions(name, DEFAULT_TIMEOUT, Completion.SYNC, true, false);
     }

@@ -115,7 +115,7 @@ public enum CallProblem implements Problem {
             WARN,
             "This instance has no HTTP or gRPC server, so the services that it calls cannot query its decision log. If it crashes during"
                     + " a transaction, their rows can stay locked, even after its restart.",
-            "Run a web server (spring-boot-starter-web) that they can reach, or give all services one log with"
+            "Run a web server (spring-boot-starter-webmvc) that they can reach, or give all services one log with"
                     + " distlock.txn.log.scope=shared. Ignore this problem if it begins no transaction, or if another instance with the same"
                     + " name and log has a server."),
 

@@ -200,6 +200,12 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
                 + ", and make the work idempotent, because the framework commits its progress separately.";
     }
 
+    /** Applies the configured timeout to options that have none of their own. */
+    @SuppressWarnings("ReferenceEquality") // an explicit timeout can equal the default
+    TransactionOptions withDefaults(TransactionOptions options) {
+        return options.timeout() == TransactionOptions.DEFAULT_TIMEOUT ? options.withTimeout(timeout) : options;
+    }
+
     /** The default timeout does not shorten a caller's longer one. */
     @Override
     protected void prepareSynchronization(DefaultTransactionStatus status, TransactionDefinition definition) {
