@@ -1,9 +1,13 @@
 package io.distlock.concurrent;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,15 @@ public final class Stages {
                 target.completeExceptionally(failure);
             }
         };
+    }
+
+    /** Makes all calls, and completes with their results in order. If one fails, the stage fails once all have ended. */
+    public static <T, R extends @Nullable Object> CompletableFuture<List<R>> all(
+            Collection<T> of, Function<T, ? extends CompletionStage<R>> call) {
+        List<CompletableFuture<R>> calls = new ArrayList<>(of.size());
+        of.forEach(one -> calls.add(call.apply(one).toCompletableFuture()));
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> calls.stream().map(CompletableFuture::join).toList());
     }
 
     /** Removes the wrapper that a dependent stage adds to a failure. */

@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockLostException;
@@ -13,7 +14,6 @@ import io.distlock.lock.interceptor.call.OtherAdvice;
 import io.distlock.lock.interceptor.call.WorkInterrupt;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.commons.logging.Log;
@@ -65,10 +65,7 @@ final class StageCall {
 
     private void arrived(@Nullable LockHandle handle, @Nullable Throwable failure) {
         if (handle == null) {
-            refused(
-                    failure instanceof CompletionException && failure.getCause() != null
-                            ? failure.getCause()
-                            : failure);
+            refused(failure == null ? null : Stages.cause(failure));
         } else if (result.isDone()) {
             handle.releaseAsync(); // cancelled meanwhile
         } else {

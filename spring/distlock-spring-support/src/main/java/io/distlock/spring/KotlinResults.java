@@ -1,6 +1,7 @@
 package io.distlock.spring;
 
 import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.Supertypes;
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import java.lang.reflect.Method;
 import java.util.Set;

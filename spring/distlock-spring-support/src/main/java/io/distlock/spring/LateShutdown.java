@@ -1,5 +1,6 @@
 package io.distlock.spring;
 
+import io.distlock.diagnostics.Supertypes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

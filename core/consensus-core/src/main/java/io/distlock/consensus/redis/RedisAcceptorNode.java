@@ -1,5 +1,6 @@
 package io.distlock.consensus.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.consensus.ConsensusException;
 import io.distlock.consensus.paxos.Reply;
 import io.distlock.consensus.paxos.Reply.Cause;
@@ -18,7 +19,6 @@ import io.lettuce.core.protocol.CommandType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -171,7 +171,7 @@ public final class RedisAcceptorNode implements AcceptorNode {
 
     /** What decides is often deep inside: the client wraps a wrong password, like all that goes wrong while it connects. */
     private ConsensusException describe(Throwable failure) {
-        Throwable cause = causeOf(failure);
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof ConsensusException known) {
             return known;
         }
@@ -238,7 +238,7 @@ public final class RedisAcceptorNode implements AcceptorNode {
 
     private CompletionStage<List<Object>> eval(RedisAsyncCommands<String, String> commands, ScriptCall call) {
         return evalsha(commands, call)
-                .exceptionallyCompose(failure -> causeOf(failure) instanceof RedisNoScriptException
+                .exceptionallyCompose(failure -> Stages.cause(failure) instanceof RedisNoScriptException
                         ? dispatch(commands, CommandType.EVAL, call.script().text(), call)
                         : CompletableFuture.failedFuture(failure));
     }
@@ -266,10 +266,5 @@ public final class RedisAcceptorNode implements AcceptorNode {
 
     private static Reply refused(Request request, Cause cause) {
         return new Refused(request.header().number(), cause);
-    }
-
-    private static Throwable causeOf(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.LockStore;
@@ -91,7 +92,7 @@ final class AcquireBatch {
 
     private CompletionStage<List<AcquireResult>> answer(List<Attempt> attempts) {
         List<AcquireCommand> commands = attempts.stream().map(Attempt::command).toList();
-        return EngineServices.ask(() -> commands.size() == 1
+        return Stages.start(() -> commands.size() == 1
                 ? store.acquire(commands.get(0)).thenApply(List::of)
                 : store.acquireTogether(commands));
     }

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.spi.LockStore;
@@ -257,7 +258,7 @@ final class BackgroundReleases {
 
     private CompletionStage<ReleaseOutcome> release(Task task) {
         Duration keepFor = Duration.ofNanos(Math.max(0, task.keepUntilNanos - clock.getAsLong()));
-        return EngineServices.ask(() -> store.release(task.key, task.owner, keepFor));
+        return Stages.start(() -> store.release(task.key, task.owner, keepFor));
     }
 
     private synchronized void again(Task task, long delayNanos, long nextDelayNanos) {

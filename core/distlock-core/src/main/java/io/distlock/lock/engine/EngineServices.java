@@ -8,15 +8,12 @@ import io.distlock.lock.spi.Owner;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -130,15 +127,6 @@ record EngineServices(
                 logger.warn("A listener of a lost lock failed", e);
             }
         });
-    }
-
-    /** The stage of a call to the store, failed if the store broke its contract and threw. */
-    static <T> CompletionStage<T> ask(Supplier<CompletionStage<T>> call) {
-        try {
-            return call.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     /** What a call to the store failed with, as the exception that callers know. */

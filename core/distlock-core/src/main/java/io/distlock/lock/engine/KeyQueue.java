@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockListener;
 import io.distlock.lock.LockLostReason;
@@ -428,7 +429,7 @@ final class KeyQueue implements Waiter.Place {
         acquirer.releaseSent();
         // a release that waits for others in a batch would be overtaken by the attempt behind it
         ReleaseCall release = acquirer.isWanted() ? services.store()::release : call;
-        CompletionStage<ReleaseOutcome> answer = EngineServices.ask(() -> release.release(key, ended.owner(), keepFor));
+        CompletionStage<ReleaseOutcome> answer = Stages.start(() -> release.release(key, ended.owner(), keepFor));
         if (acquirer.isWanted()) {
             acquirer.begin(ended.nextTokens(now)); // right behind the release, on the same connection
         }

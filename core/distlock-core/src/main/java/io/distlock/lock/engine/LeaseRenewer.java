@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.lock.spi.Owner;
@@ -120,7 +121,7 @@ final class LeaseRenewer {
     private void renew(List<RemoteGrant> batch) {
         List<Renewal> renewals = batch.stream().map(RemoteGrant::renewal).toList();
         long sentNanos = clock.getAsLong();
-        EngineServices.ask(() -> store.renew(renewals)).whenComplete((results, failure) -> {
+        Stages.start(() -> store.renew(renewals)).whenComplete((results, failure) -> {
             if (results == null) {
                 onFailed(batch, EngineServices.causeOf(failure), batch.size());
             } else {

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.concurrent.Waits;
 import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
@@ -156,7 +157,7 @@ public final class LockEngine implements PlainLockManager, AutoCloseable {
     @Override
     public boolean isLocked(LockKey key) {
         try {
-            return Waits.join(EngineServices.ask(() -> store().inspect(key)).toCompletableFuture())
+            return Waits.join(Stages.start(() -> store().inspect(key)).toCompletableFuture())
                     .isPresent();
         } catch (CompletionException e) {
             LockStoreException cause = EngineServices.causeOf(e);

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.spi.GiveUp;
@@ -42,13 +43,13 @@ final class ReleaseBatch implements KeyQueue.ReleaseCall {
         for (int i = 0; i < collected.size(); i++) {
             GiveUp one = collected.get(i);
             CompletableFuture<ReleaseOutcome> answer = answers.get(i);
-            EngineServices.ask(() -> store.release(one.key(), one.owner(), one.keepFor()))
+            Stages.start(() -> store.release(one.key(), one.owner(), one.keepFor()))
                     .whenComplete((outcome, failure) -> settle(answer, outcome, failure));
         }
     }
 
     private void sendTogether() {
-        EngineServices.ask(() -> store.releaseTogether(List.copyOf(collected))).whenComplete((outcomes, failure) -> {
+        Stages.start(() -> store.releaseTogether(List.copyOf(collected))).whenComplete((outcomes, failure) -> {
             for (int i = 0; i < answers.size(); i++) {
                 settle(answers.get(i), failure == null ? outcomes.get(i) : ReleaseOutcome.NOT_HELD, failure);
             }

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockNotAcquiredException;
@@ -149,7 +150,7 @@ final class StoreAcquirer {
     private CompletionStage<AcquireResult> send(Owner owner, Duration lease, int tokens, Waiter waiter, boolean queue) {
         String holder = services.holderText(waiter.thread());
         AcquireCommand command = new AcquireCommand(key, owner, lease, shared ? 1 : tokens, queue, shared, holder);
-        return EngineServices.ask(() -> waiter.acquireFrom(services.store(), command));
+        return Stages.start(() -> waiter.acquireFrom(services.store(), command));
     }
 
     /** A release of this process was sent, which an attempt may overtake. */

@@ -1,5 +1,6 @@
 package io.distlock.lock.quorum;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.consensus.Register;
 import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockKey;
@@ -156,11 +157,7 @@ public final class QuorumLockStore implements LockStore {
         if (renewals.size() == 1) {
             return renew(renewals.get(0)).thenApply(List::of);
         }
-        List<CompletableFuture<RenewalResult>> results = renewals.stream()
-                .map(renewal -> renew(renewal).toCompletableFuture())
-                .toList();
-        return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
+        return Stages.all(renewals, this::renew);
     }
 
     private CompletionStage<RenewalResult> renew(Renewal renewal) {

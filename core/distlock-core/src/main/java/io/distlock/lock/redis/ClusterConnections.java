@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionException;
@@ -143,7 +144,7 @@ final class ClusterConnections implements RedisConnections {
                 .map(ClusterConnections::addressOf)
                 .toList();
         return CompletableFuture.failedFuture(
-                RedisFailures.causeOf(failure) instanceof RedisConnectionException cause
+                Stages.cause(failure) instanceof RedisConnectionException cause
                         ? new RedisConnectionException(RedisFailures.ANNOUNCED_NODES + " " + announced, cause)
                         : failure);
     }

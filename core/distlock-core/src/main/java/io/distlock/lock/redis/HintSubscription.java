@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.LockStoreListener;
 import io.lettuce.core.RedisConnectionException;
@@ -70,7 +71,7 @@ final class HintSubscription implements Subscription.Subscriber {
 
     @Override
     public void onUnavailable(Throwable failure, boolean isFirst) {
-        boolean isAway = RedisFailures.causeOf(failure) instanceof RedisConnectionException;
+        boolean isAway = Stages.cause(failure) instanceof RedisConnectionException;
         String problem = "%s; retrying: %s"
                 .formatted(
                         isAway

@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
 import io.distlock.lock.spi.LockPage;
 import io.distlock.lock.spi.LockRecord;
@@ -79,7 +80,7 @@ final class LockListing {
         if (RedisFailures.hasCode(failure, "WRONGTYPE") || RedisFailures.hasCode(failure, "DISTLOCK")) {
             return Optional.empty();
         }
-        throw new CompletionException(RedisFailures.causeOf(failure));
+        throw new CompletionException(Stages.cause(failure));
     }
 
     /** A page under way; its rounds come one after the other. */

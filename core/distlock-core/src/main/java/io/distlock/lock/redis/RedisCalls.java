@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.LuaScript.ScriptCall;
@@ -142,7 +143,7 @@ final class RedisCalls {
                     node.commands().evalsha(script.script().sha(), script.type(), script.keys(), script.args());
             behind.run();
             return track(node, known).exceptionallyCompose(failure -> {
-                if (!(RedisFailures.causeOf(failure) instanceof RedisNoScriptException)) {
+                if (!(Stages.cause(failure) instanceof RedisNoScriptException)) {
                     return CompletableFuture.failedFuture(failure);
                 }
                 requireTime();

@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.LoginRejectedException;
@@ -7,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
@@ -116,7 +116,7 @@ final class RedisFailures {
     private RedisFailures() {}
 
     static LockStoreException describe(CallName name, Throwable failure) {
-        Throwable outermost = causeOf(failure);
+        Throwable outermost = Stages.cause(failure);
         if (outermost instanceof LockStoreException known) {
             return known;
         }
@@ -134,10 +134,6 @@ final class RedisFailures {
             }
         }
         return new LockStoreException("Redis failed at %s: %s".formatted(name, text), outermost);
-    }
-
-    static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Whether the server refused keys of several slots in one command, or the client did. */

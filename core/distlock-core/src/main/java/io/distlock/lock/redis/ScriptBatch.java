@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.LuaScript.ScriptCall;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
@@ -69,7 +70,7 @@ final class ScriptBatch {
         } catch (RuntimeException e) {
             delivered = CompletableFuture.failedFuture(e);
         }
-        return delivered.exceptionallyCompose(failure -> recover(RedisFailures.causeOf(failure), withText));
+        return delivered.exceptionallyCompose(failure -> recover(Stages.cause(failure), withText));
     }
 
     private RedisFuture<List<Object>> write(boolean withText) {

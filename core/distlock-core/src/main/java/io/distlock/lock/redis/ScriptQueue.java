@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
 import io.lettuce.core.RedisCommandExecutionException;
@@ -242,7 +243,7 @@ final class ScriptQueue {
                 }
                 probed.set(oneServer, connection);
             } else if (!first.call().isOver()) { // a timeout proves nothing, so the next batch tests again
-                Throwable cause = RedisFailures.causeOf(failure);
+                Throwable cause = Stages.cause(failure);
                 if (RedisFailures.isCrossSlot(cause)) {
                     groups.splitBySlot();
                 }

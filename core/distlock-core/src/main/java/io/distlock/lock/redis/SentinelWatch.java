@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.lettuce.core.ConnectionFuture;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
@@ -218,7 +219,7 @@ final class SentinelWatch {
             if (!isFirst) {
                 return;
             }
-            Throwable cause = RedisFailures.causeOf(failure);
+            Throwable cause = Stages.cause(failure);
             log.warn(
                     "Cannot subscribe to Redis sentinel {}:{}, so locks may stay on a former master for about ten"
                             + " seconds after a failover. {}. Retrying after: {}",

@@ -1,9 +1,9 @@
 package io.distlock.txn.engine;
 
+import io.distlock.diagnostics.BoundedMap;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,7 +29,7 @@ final class ReverseRollbacks {
     private static final int TRANSACTIONS_MAX = 1000;
 
     private final Function<BranchId, CompletionStage<Void>> rollback;
-    private final Map<TransactionId, Sequence> sequences = new LinkedHashMap<>();
+    private final Map<TransactionId, Sequence> sequences = new BoundedMap<>(TRANSACTIONS_MAX);
 
     /** @param rollback makes one call; reports a failure through the stage */
     ReverseRollbacks(Function<BranchId, CompletionStage<Void>> rollback) {
@@ -42,9 +42,6 @@ final class ReverseRollbacks {
         synchronized (this) {
             sequence = sequences.computeIfAbsent(branch.transaction(), id -> new Sequence());
             sequence.queue(branch).add(result);
-            if (sequences.size() > TRANSACTIONS_MAX) {
-                sequences.remove(sequences.keySet().iterator().next());
-            }
         }
         runNext(branch.transaction(), sequence);
         return result;

@@ -15,12 +15,6 @@ final class TransactionInLog {
     static Scope open(TransactionId transaction) {
         String outer = MDC.get(LOGGED_AS);
         MDC.put(LOGGED_AS, transaction.toString());
-        return () -> {
-            if (outer == null) {
-                MDC.remove(LOGGED_AS);
-            } else {
-                MDC.put(LOGGED_AS, outer);
-            }
-        };
+        return outer == null ? () -> MDC.remove(LOGGED_AS) : () -> MDC.put(LOGGED_AS, outer);
     }
 }

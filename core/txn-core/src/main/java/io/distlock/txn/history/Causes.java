@@ -2,6 +2,7 @@ package io.distlock.txn.history;
 
 import io.distlock.diagnostics.CauseChain;
 import io.distlock.diagnostics.Printable;
+import io.distlock.diagnostics.Supertypes;
 import io.distlock.txn.DistributedTransactionException;
 import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.engine.TransactionDetails;
@@ -70,7 +71,7 @@ final class Causes {
             Throwable root = CauseChain.rootOf(failure);
             if (roots.add(root) && !(call.isPresent() && details.isVote(root))) {
                 clauses.add(
-                        call.isPresent() && isErrorResponse(root)
+                        call.isPresent() && Supertypes.include(root.getClass(), ERROR_RESPONSES::contains)
                                 ? "the client threw " + root.getClass().getName()
                                 : of(failure));
             }
@@ -97,15 +98,6 @@ final class Causes {
                 .map(quote -> outer.substring(0, outer.length() - quote.length()))
                 .orElse(outer);
         return printable(inner) + "; reported as " + printable(added);
-    }
-
-    private static boolean isErrorResponse(Throwable failure) {
-        for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
-            if (ERROR_RESPONSES.contains(type.getName())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static String printable(String text) {

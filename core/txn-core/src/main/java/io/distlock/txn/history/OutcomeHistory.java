@@ -1,5 +1,6 @@
 package io.distlock.txn.history;
 
+import io.distlock.diagnostics.BoundedMap;
 import io.distlock.diagnostics.Printable;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.Outcome;
@@ -12,7 +13,6 @@ import io.distlock.txn.engine.TransactionListener;
 import io.distlock.txn.history.RecentOutcome.Kind;
 import io.distlock.txn.history.RecentOutcome.LaterCommit;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +35,7 @@ public final class OutcomeHistory implements TransactionListener {
     private final InstantSource clock;
     private final OutcomeLog log;
     private final RecentOutcomes recent = new RecentOutcomes();
-    private final Map<TransactionId, Title> unconfirmed = new LinkedHashMap<>(); // guarded by this
+    private final Map<TransactionId, Title> unconfirmed = new BoundedMap<>(RecentOutcomes.CAPACITY); // guarded by this
 
     /** @param service the name of this service */
     public OutcomeHistory(String service, InstantSource clock, LongSupplier nanoTime) {
@@ -99,9 +99,6 @@ public final class OutcomeHistory implements TransactionListener {
             synchronized (this) {
                 unconfirmed.put(
                         transaction.id(), new Title(transaction.options().name(), details.businessKey()));
-                if (unconfirmed.size() > RecentOutcomes.CAPACITY) {
-                    unconfirmed.remove(unconfirmed.keySet().iterator().next());
-                }
             }
         }
     }

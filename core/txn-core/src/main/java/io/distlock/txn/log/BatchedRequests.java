@@ -1,5 +1,6 @@
 package io.distlock.txn.log;
 
+import io.distlock.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +29,9 @@ public final class BatchedRequests {
             return CompletableFuture.completedStage(found);
         }
         int together = Math.min(size, wanted.size());
-        List<CompletableFuture<Optional<R>>> asked = new ArrayList<>();
-        for (T piece : wanted.subList(0, together)) {
-            asked.add(ask.apply(piece).toCompletableFuture());
-        }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenCompose(done -> {
+        return Stages.all(wanted.subList(0, together), ask).thenCompose(answers -> {
             List<R> all = new ArrayList<>(found);
-            asked.forEach(answer -> answer.join().ifPresent(all::add));
+            answers.forEach(answer -> answer.ifPresent(all::add));
             return after(wanted.subList(together, wanted.size()), ask, all);
         });
     }

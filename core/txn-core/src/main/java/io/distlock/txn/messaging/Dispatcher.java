@@ -1,5 +1,6 @@
 package io.distlock.txn.messaging;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.diagnostics.Printable;
 import io.distlock.txn.messaging.MessageSender.Publication;
 import java.util.ArrayDeque;
@@ -11,7 +12,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -131,8 +131,7 @@ final class Dispatcher {
         progress.inFlight--;
         changed.add(progress);
         if (failure != null) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable cause = Stages.cause(failure);
             progress.mayArriveLater |= publication.mayArriveLater() && !sender.isRejection(cause);
             failed(entry, cause);
         }

@@ -1,7 +1,7 @@
 package io.distlock.txn.recovery;
 
+import io.distlock.diagnostics.BoundedMap;
 import io.distlock.txn.TransactionId;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,7 +14,7 @@ final class MissingDecisions {
     private static final int SIZE_MAX = 10_000;
 
     /** By the id of a log or of a transaction. */
-    private final Map<String, MissingDecision> causes = new LinkedHashMap<>();
+    private final Map<String, MissingDecision> causes = new BoundedMap<>(SIZE_MAX);
 
     /** Returns whether this is the first failure for that log or transaction. */
     synchronized boolean failed(TransactionId transaction, MissingDecision cause) {
@@ -22,9 +22,6 @@ final class MissingDecisions {
             causes.remove(transaction.log());
         }
         boolean isFirst = causes.put(cause.ofAnotherCopy() ? transaction.toString() : transaction.log(), cause) == null;
-        if (causes.size() > SIZE_MAX) {
-            causes.remove(causes.keySet().iterator().next());
-        }
         return isFirst;
     }
 

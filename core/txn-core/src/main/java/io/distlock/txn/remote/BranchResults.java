@@ -1,39 +1,28 @@
 package io.distlock.txn.remote;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.HeuristicException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** Collects the results of calls to branches, and combines them into a response. */
+/** Combines the results of calls to branches into a response. */
 final class BranchResults {
 
     private BranchResults() {}
 
-    /** Makes all calls, also if one fails; then the stage fails with that exception. */
-    static <T, R> CompletionStage<List<R>> all(List<T> of, Function<T, CompletionStage<R>> call) {
-        List<CompletableFuture<R>> asked = new ArrayList<>();
-        of.forEach(one -> asked.add(call.apply(one).toCompletableFuture()));
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> asked.stream().map(CompletableFuture::join).toList());
-    }
-
     /** Returns how a branch has ended, which can contradict the command. Fails if it has not ended. */
     static CompletionStage<HeuristicOutcome> ended(CompletionStage<Void> call, HeuristicOutcome requested) {
         return call.handle((done, thrown) -> {
-            Throwable failure = cause(thrown);
-            if (failure == null) {
+            if (thrown == null) {
                 return requested;
             }
+            Throwable failure = Stages.cause(thrown);
             if (failure instanceof HeuristicException heuristic) {
                 return heuristic.outcome();
             }
@@ -57,9 +46,5 @@ final class BranchResults {
             return BranchOutcome.MIXED;
         }
         return seen.contains(HeuristicOutcome.COMMITTED) ? BranchOutcome.COMMITTED : BranchOutcome.ROLLED_BACK;
-    }
-
-    static @Nullable Throwable cause(@Nullable Throwable thrown) {
-        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
     }
 }

@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.engine.BranchCalls;
@@ -80,17 +81,16 @@ final class CommitHandler {
     /** Returns how each branch has ended, or empty for one that is missing. */
     private CompletionStage<List<Optional<HeuristicOutcome>>> commitEach(
             BranchCommand command, List<BranchId> branches) {
-        return BranchResults.all(
-                branches, branch -> BranchResults.ended(calls.commit(branch), HeuristicOutcome.COMMITTED)
-                        .thenApply(end -> {
-                            if (end == HeuristicOutcome.COMMITTED) {
-                                witnesses.add(command, branch);
-                            }
-                            return Optional.of(end);
-                        })
-                        .exceptionallyCompose(failure -> BranchResults.cause(failure) instanceof BranchMissingException
-                                ? completedFuture(Optional.empty())
-                                : CompletableFuture.failedFuture(failure)));
+        return Stages.all(branches, branch -> BranchResults.ended(calls.commit(branch), HeuristicOutcome.COMMITTED)
+                .thenApply(end -> {
+                    if (end == HeuristicOutcome.COMMITTED) {
+                        witnesses.add(command, branch);
+                    }
+                    return Optional.of(end);
+                })
+                .exceptionallyCompose(failure -> Stages.cause(failure) instanceof BranchMissingException
+                        ? completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure)));
     }
 
     /** An XA database looks for forced outcomes only if it finds no prepared branch, so another delivery can hide them. */
@@ -110,7 +110,7 @@ final class CommitHandler {
         if (!voted.isEmpty()) {
             witnesses.expect(command, voted.size());
         }
-        return BranchResults.all(
+        return Stages.all(
                 voted.stream()
                         .filter(branch -> !found.branches().contains(branch))
                         .toList(),

@@ -1,8 +1,8 @@
 package io.distlock.txn.remote;
 
+import io.distlock.diagnostics.BoundedMap;
 import io.distlock.txn.BranchId;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -22,7 +22,7 @@ final class CommitWitnesses {
     /** A forgotten witness only makes the initiator keep a decision. */
     private static final int VOTES_MAX = 10_000;
 
-    private final Map<String, Witnessed> votes = new LinkedHashMap<>();
+    private final Map<String, Witnessed> votes = new BoundedMap<>(VOTES_MAX);
 
     /** Records how many branches the command's vote covers. */
     synchronized void expect(BranchCommand commit, int count) {
@@ -46,11 +46,7 @@ final class CommitWitnesses {
     }
 
     private Witnessed of(BranchCommand commit) {
-        Witnessed vote = votes.computeIfAbsent(commit.vote(), key -> new Witnessed());
-        if (votes.size() > VOTES_MAX) {
-            votes.remove(votes.keySet().iterator().next());
-        }
-        return vote;
+        return votes.computeIfAbsent(commit.vote(), key -> new Witnessed());
     }
 
     private static final class Witnessed {

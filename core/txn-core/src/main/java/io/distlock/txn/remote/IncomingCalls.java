@@ -1,5 +1,6 @@
 package io.distlock.txn.remote;
 
+import io.distlock.diagnostics.BoundedMap;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionRolledBackException;
@@ -26,11 +27,10 @@ final class IncomingCalls {
 
     private final ReplayWindow rolledBack;
     private final Map<TransactionId, List<SubordinateTransaction>> working = new HashMap<>();
-    private final Map<TransactionId, List<Voted>> voted = new LinkedHashMap<>();
-    private final int votedMax;
+    private final Map<TransactionId, List<Voted>> voted;
 
     /** The branches of the latest votes that have ended, by number, for commands that are retried. */
-    private final Map<String, List<BranchId>> ended = new LinkedHashMap<>();
+    private final Map<String, List<BranchId>> ended = new BoundedMap<>(ENDED_MAX);
 
     /**
      * A delivery that has voted.
@@ -63,7 +63,7 @@ final class IncomingCalls {
     }
 
     IncomingCalls(RemoteOptions options) {
-        this.votedMax = options.rememberedMax();
+        this.voted = new BoundedMap<>(options.rememberedMax());
         this.rolledBack = new ReplayWindow(Freshness.of(options).window(), options.rememberedMax());
     }
 
@@ -100,9 +100,6 @@ final class IncomingCalls {
                         prepared,
                         prepared,
                         false));
-        while (voted.size() > votedMax) {
-            voted.remove(voted.keySet().iterator().next());
-        }
     }
 
     /** Returns the branches that this instance prepared below a number that commits. Empty the second time, so that a retry asks the participants. */
@@ -164,9 +161,6 @@ final class IncomingCalls {
             voted.remove(transaction);
             deliveries.forEach(one ->
                     one.numbers().forEach(number -> ended.put(key(transaction, number), one.branchesBelow(number))));
-            while (ended.size() > ENDED_MAX) {
-                ended.remove(ended.keySet().iterator().next());
-            }
         }
     }
 

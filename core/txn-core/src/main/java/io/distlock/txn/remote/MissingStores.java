@@ -1,9 +1,9 @@
 package io.distlock.txn.remote;
 
+import io.distlock.diagnostics.BoundedMap;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.Confirmations;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -22,7 +22,7 @@ final class MissingStores {
 
     private final BranchCalls calls;
     private final LongSupplier nanoTime;
-    private final Map<String, Waiting> waiting = new LinkedHashMap<>();
+    private final Map<String, Waiting> waiting = new BoundedMap<>(WAITING_MAX);
 
     MissingStores(BranchCalls calls, LongSupplier nanoTime) {
         this.calls = calls;
@@ -44,11 +44,7 @@ final class MissingStores {
 
     /** Forgetting the oldest vote only restarts its wait. */
     private synchronized Waiting waitFor(BranchCommand commit) {
-        Waiting wait = waiting.computeIfAbsent(commit.vote(), key -> new Waiting());
-        if (waiting.size() > WAITING_MAX) {
-            waiting.remove(waiting.keySet().iterator().next());
-        }
-        return wait;
+        return waiting.computeIfAbsent(commit.vote(), key -> new Waiting());
     }
 
     private final class Waiting {

@@ -1,5 +1,6 @@
 package io.distlock.txn.remote;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.remote.StoreVisits.Visit;
@@ -15,7 +16,7 @@ record RollbackHandler(BranchCalls calls, IncomingCalls incomingCalls, StoreVisi
         return visits.below(
                         command,
                         command.branch(),
-                        branches -> BranchResults.all(
+                        branches -> Stages.all(
                                 branches,
                                 branch -> BranchResults.ended(calls.rollback(branch), HeuristicOutcome.ROLLED_BACK)))
                 .thenApply(done -> working ? BranchOutcome.UNFINISHED : respond(command, done));

@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.spi.BranchStatus;
 import java.util.Collection;
@@ -18,9 +19,7 @@ record StatusHandler(BranchCalls calls, IncomingCalls incomingCalls, StoreVisits
             return completedFuture(BranchOutcome.UNFINISHED);
         }
         return visits.below(
-                        command,
-                        command.branch(),
-                        branches -> BranchResults.all(command.ownAmong(branches), calls::status))
+                        command, command.branch(), branches -> Stages.all(command.ownAmong(branches), calls::status))
                 .thenApply(done -> combine(
                         done.results(), done.ofUnknownParticipants(command).values()));
     }

@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.StoreCheck;
 import io.distlock.txn.spi.BranchStatus;
@@ -21,7 +22,7 @@ record StoreCheckHandler(BranchCalls calls, StoreVisits visits, MissingStores mi
         if (command.count().isPresent() && !visits.lacksStoreOfSum(command, Stores.of(calls))) {
             return completedFuture(BranchOutcome.COMMITTED);
         }
-        return visits.below(command, call, branches -> BranchResults.all(branches, calls::status))
+        return visits.below(command, call, branches -> Stages.all(branches, calls::status))
                 .thenApply(done -> {
                     boolean prepared = done.results().contains(BranchStatus.PREPARED)
                             || done.found().others().containsValue(BranchStatus.PREPARED);

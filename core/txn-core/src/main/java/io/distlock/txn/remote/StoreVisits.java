@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.ReplicaException;
@@ -59,17 +60,16 @@ record StoreVisits(BranchCalls calls, IncomingCalls incomingCalls) {
         Function<String, CompletionStage<BranchesBelow>> read = stores.areSeveral()
                 ? participant -> calls.belowUnlessSlow(participant, command.transaction(), branch)
                 : participant -> calls.below(participant, command.transaction(), branch);
-        return BranchResults.all(
-                        named.all(), store -> read.apply(store.participants().get(0))
-                                .<CompletionStage<Visit<R>>>handle((stored, failure) -> {
-                                    if (failure != null) {
-                                        return skipReplica(store, named, failure);
-                                    }
-                                    BranchesBelow found = withBranchesOf(store.participants(), stored);
-                                    return action.apply(found.branches())
-                                            .thenApply(results -> new Visit<>(found, results, named, Map.of()));
-                                })
-                                .thenCompose(visit -> visit))
+        return Stages.all(named.all(), store -> read.apply(store.participants().get(0))
+                        .<CompletionStage<Visit<R>>>handle((stored, failure) -> {
+                            if (failure != null) {
+                                return skipReplica(store, named, failure);
+                            }
+                            BranchesBelow found = withBranchesOf(store.participants(), stored);
+                            return action.apply(found.branches())
+                                    .thenApply(results -> new Visit<>(found, results, named, Map.of()));
+                        })
+                        .thenCompose(visit -> visit))
                 .thenApply(visits -> merge(visits, named));
     }
 
@@ -104,7 +104,7 @@ record StoreVisits(BranchCalls calls, IncomingCalls incomingCalls) {
 
     /** One of several stores can be meant for a replica. It then has none of the branches, and the others provide all witnesses. */
     private static <R> CompletionStage<Visit<R>> skipReplica(Store store, Stores named, Throwable failure) {
-        return BranchResults.cause(failure) instanceof ReplicaException replica && named.areSeveral()
+        return Stages.cause(failure) instanceof ReplicaException replica && named.areSeveral()
                 ? completedFuture(new Visit<>(
                         new BranchesBelow(List.of(), false),
                         List.of(),

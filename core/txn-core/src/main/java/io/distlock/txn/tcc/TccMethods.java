@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.diagnostics.Supertypes;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -76,19 +77,6 @@ record TccMethods(String participant, BoundMethod attempt, @Nullable BoundMethod
                 || CompletionStage.class.isAssignableFrom(type)
                 || Flow.Publisher.class.isAssignableFrom(type)
                 || BaseStream.class.isAssignableFrom(type)
-                || isReactive(type);
-    }
-
-    /** By name: the library is no dependency. */
-    private static boolean isReactive(Class<?> type) {
-        if (type.getName().equals(REACTIVE)) {
-            return true;
-        }
-        for (Class<?> parent : type.getInterfaces()) {
-            if (isReactive(parent)) {
-                return true;
-            }
-        }
-        return type.getSuperclass() != null && isReactive(type.getSuperclass());
+                || Supertypes.include(type, REACTIVE::equals);
     }
 }

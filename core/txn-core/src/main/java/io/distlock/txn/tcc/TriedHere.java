@@ -1,7 +1,7 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.diagnostics.BoundedMap;
 import io.distlock.txn.BranchId;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,14 +16,7 @@ final class TriedHere {
     private static final int ARGUMENTS_LENGTH_MAX = 1024;
 
     private final @Nullable ListedDatabases databases;
-    private final Map<BranchId, Tried> branches = new LinkedHashMap<>() { // guarded by itself
-                private static final long serialVersionUID = 1L;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<BranchId, Tried> eldest) {
-                    return size() > SIZE_MAX;
-                }
-            };
+    private final Map<BranchId, Tried> branches = new BoundedMap<>(SIZE_MAX); // guarded by itself
 
     /**
      * What is known of a branch.

@@ -1,8 +1,8 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.BoundedMap;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -15,10 +15,10 @@ final class HeuristicMemory {
 
     private static final int MAX = 1000;
 
-    private final Map<BranchId, Boolean> committed = bounded();
-    private final Map<BranchId, Boolean> rolledBack = bounded();
-    private final Map<BranchId, Boolean> givenUp = bounded();
-    private final Map<BranchId, Integer> ended = bounded();
+    private final Map<BranchId, Boolean> committed = new BoundedMap<>(MAX);
+    private final Map<BranchId, Boolean> rolledBack = new BoundedMap<>(MAX);
+    private final Map<BranchId, Boolean> givenUp = new BoundedMap<>(MAX);
+    private final Map<BranchId, Integer> ended = new BoundedMap<>(MAX);
 
     /** How a branch ended on its own; null if the code says something else. */
     static @Nullable HeuristicOutcome outcome(int code) {
@@ -73,17 +73,5 @@ final class HeuristicMemory {
     /** Whether the branch was one of these, until now. */
     synchronized boolean takeEnded(BranchId branch) {
         return ended.remove(branch) != null;
-    }
-
-    private static <T> Map<BranchId, T> bounded() {
-        return new LinkedHashMap<>() {
-
-            private static final long serialVersionUID = 1L;
-
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<BranchId, T> eldest) {
-                return size() > MAX;
-            }
-        };
     }
 }

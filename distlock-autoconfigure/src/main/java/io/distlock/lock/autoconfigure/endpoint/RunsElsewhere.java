@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
+import io.distlock.diagnostics.BoundedMap;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
@@ -11,7 +12,6 @@ import io.distlock.lock.engine.LockEngine;
 import io.distlock.lock.engine.PlainLockManager;
 import io.distlock.lock.spi.LockRecord;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +37,7 @@ final class RunsElsewhere implements LockEngineCustomizer, ApplicationListener<C
 
     private final ScheduledJobs jobs;
     private final Map<String, LockEngine> engines = new ConcurrentHashMap<>(); // the newest of each store
-    private final Map<LockKey, LockRecord> runs = new LinkedHashMap<>(); // guarded by itself
+    private final Map<LockKey, LockRecord> runs = new BoundedMap<>(LOCKS_MAX); // guarded by itself
     private volatile Set<String> locks = Set.of();
 
     RunsElsewhere(ScheduledJobs jobs) {
@@ -93,9 +93,6 @@ final class RunsElsewhere implements LockEngineCustomizer, ApplicationListener<C
         synchronized (runs) {
             runs.remove(run.key());
             runs.put(run.key(), run);
-            if (runs.size() > LOCKS_MAX) {
-                runs.remove(runs.keySet().iterator().next());
-            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure.observe;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
@@ -10,7 +11,6 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -113,8 +113,7 @@ final class ObservedLockManager implements PlainLockManager {
 
     /** A busy lock is an answer and no error. */
     private static void fail(Observation observation, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof LockNotAcquiredException) {
             observation.lowCardinalityKeyValue(OUTCOME, "busy");
         } else {

@@ -1,12 +1,12 @@
 package io.distlock.lock.autoconfigure.observe;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.interceptor.call.LockedCall;
 import io.distlock.lock.interceptor.call.WorkObserver;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -51,10 +51,7 @@ record ObservedWork(ObservationRegistry registry, NameTags names) implements Wor
 
     private static void end(Observation observation, @Nullable Throwable failure) {
         if (failure != null) {
-            observation.error(
-                    failure instanceof CompletionException && failure.getCause() != null
-                            ? failure.getCause()
-                            : failure);
+            observation.error(Stages.cause(failure));
         }
         observation.stop();
     }

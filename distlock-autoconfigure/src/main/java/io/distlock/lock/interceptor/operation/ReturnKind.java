@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.operation;
 
+import io.distlock.diagnostics.Supertypes;
 import io.distlock.spring.KotlinResults;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.stream.BaseStream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
@@ -95,16 +95,7 @@ public enum ReturnKind {
     public static boolean isLazy(Class<?> type) {
         return CompletionStage.class.isAssignableFrom(type)
                 || LAZY.stream().anyMatch(lazy -> lazy.isAssignableFrom(type))
-                || hasSupertypeIn(type, LAZY_NAMES)
+                || Supertypes.include(type, LAZY_NAMES::contains)
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
-    }
-
-    private static boolean hasSupertypeIn(Class<?> type, List<String> names) {
-        for (@Nullable Class<?> current = type; current != null; current = current.getSuperclass()) {
-            if (names.contains(current.getName())) {
-                return true;
-            }
-        }
-        return ClassUtils.getAllInterfacesForClassAsSet(type).stream().anyMatch(i -> names.contains(i.getName()));
     }
 }

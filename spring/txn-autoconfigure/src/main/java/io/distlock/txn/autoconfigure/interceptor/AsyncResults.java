@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
-import io.distlock.spring.Supertypes;
+import io.distlock.diagnostics.Supertypes;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;

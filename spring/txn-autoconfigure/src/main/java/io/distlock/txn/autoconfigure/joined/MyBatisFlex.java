@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.diagnostics.Supertypes;
 import io.distlock.spring.LibraryHook;
-import io.distlock.spring.Supertypes;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;

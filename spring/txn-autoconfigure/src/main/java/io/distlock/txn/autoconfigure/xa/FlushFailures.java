@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.spring.Supertypes;
+import io.distlock.diagnostics.Supertypes;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;

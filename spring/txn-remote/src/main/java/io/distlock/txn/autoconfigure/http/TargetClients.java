@@ -85,13 +85,7 @@ public final class TargetClients implements AutoCloseable {
     public Sending sending(BranchCall call) {
         BranchCall outer = current.get();
         current.set(call);
-        return () -> {
-            if (outer == null) {
-                current.remove();
-            } else {
-                current.set(outer);
-            }
-        };
+        return outer == null ? current::remove : () -> current.set(outer);
     }
 
     /** Until it is closed, on the same thread. */

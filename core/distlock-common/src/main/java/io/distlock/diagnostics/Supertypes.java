@@ -1,4 +1,4 @@
-package io.distlock.spring;
+package io.distlock.diagnostics;
 
 import java.util.function.Predicate;
 import java.util.stream.Stream;
