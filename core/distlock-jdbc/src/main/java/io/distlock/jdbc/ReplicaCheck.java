@@ -1,9 +1,7 @@
 package io.distlock.jdbc;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 
 /** Asks whether a connection leads to a read-only replica, where the absence of a row or a branch proves nothing. Stateless. */
 public final class ReplicaCheck {
@@ -53,9 +51,8 @@ public final class ReplicaCheck {
     }
 
     private static boolean isTrue(Connection connection, String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            return row.next() && row.getBoolean(1);
+        try {
+            return Sql.isTrue(connection, query);
         } catch (SQLException e) {
             if (!isUnavailableFunction(e) && e.getErrorCode() != MYSQL_UNKNOWN_VARIABLE) {
                 throw e;

@@ -1,9 +1,7 @@
 package io.distlock.jdbc;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Optional;
 
 /** What a server says of itself. Stateless. */
@@ -15,9 +13,8 @@ final class ServerVersion {
 
     /** The first column of the answer, fit for one line of a log; empty if the server does not tell. */
     static Optional<String> ask(Connection connection, String query) {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            return row.next() ? Optional.ofNullable(row.getString(1)).map(ServerVersion::printable) : Optional.empty();
+        try {
+            return Optional.ofNullable(Sql.text(connection, query, 1)).map(ServerVersion::printable);
         } catch (SQLException e) {
             return Optional.empty(); // what is asked next fails too, and tells why
         }

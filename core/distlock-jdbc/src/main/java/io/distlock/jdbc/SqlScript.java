@@ -127,11 +127,7 @@ public record SqlScript(List<String> statements) {
     }
 
     private static void execute(Connection connection, String sql) throws SQLException {
-        retrying(() -> {
-            try (Statement statement = connection.createStatement()) {
-                statement.execute(sql);
-            }
-        });
+        retrying(() -> Sql.execute(connection, sql));
     }
 
     private static boolean isTimeout(SQLException failure) {

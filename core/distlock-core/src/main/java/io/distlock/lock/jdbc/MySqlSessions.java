@@ -1,8 +1,8 @@
 package io.distlock.lock.jdbc;
 
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,9 +50,7 @@ final class MySqlSessions {
             preconfigured.add(physical);
             return Optional.empty();
         }
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SET " + String.join(", ", changes));
-        }
+        Sql.execute(connection, "SET " + String.join(", ", changes));
         return Optional.of("SET " + String.join(", ", originals));
     }
 }

@@ -2,13 +2,13 @@ package io.distlock.lock.jdbc;
 
 import io.distlock.concurrent.DaemonThreads;
 import io.distlock.diagnostics.BackgroundJob;
+import io.distlock.jdbc.Sql;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.rules.Hint;
 import io.distlock.lock.spi.Owner;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,7 +177,7 @@ final class Notifications {
         Connection connection = borrowed.connection();
         PGConnection postgres = connection.unwrap(PGConnection.class);
         for (String process : processes) {
-            execute(connection, "LISTEN \"" + channelOf(process) + "\"");
+            Sql.execute(connection, "LISTEN \"" + channelOf(process) + "\"");
         }
         hears = hearsItself(postgres);
         boolean worked = hears;
@@ -195,11 +195,11 @@ final class Notifications {
                 tested = System.nanoTime();
             }
             if (System.nanoTime() - checked >= ROUND.toNanos()) {
-                execute(connection, "SELECT 1"); // a dead connection would be silent, too
+                Sql.execute(connection, "SELECT 1"); // a dead connection would be silent, too
                 checked = System.nanoTime();
             }
         }
-        execute(connection, "UNLISTEN *");
+        Sql.execute(connection, "UNLISTEN *");
         return worked;
     }
 
@@ -251,12 +251,6 @@ final class Notifications {
         } catch (IllegalArgumentException e) {
             log.debug("Ignored a notification that is not a lock wake-up", e);
             return Optional.empty();
-        }
-    }
-
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.distlock.txn.conflict;
 
 import io.distlock.jdbc.DatabaseProduct;
+import io.distlock.jdbc.Sql;
 import io.distlock.txn.sql.SqlNames;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -31,12 +32,7 @@ public record MySqlGrants(String database, Set<String> privileges) {
      * @param initial the {@link #list} at startup. MySQL lists a later grant at once, but open sessions do not get it
      */
     static MySqlGrants of(Connection connection, List<String> initial) throws SQLException {
-        String database;
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT DATABASE()")) {
-            row.next();
-            database = Objects.toString(row.getString(1), "");
-        }
+        String database = Objects.toString(Sql.text(connection, "SELECT DATABASE()", 1), "");
         Set<String> privileges = new HashSet<>(parse(database, list(connection)).privileges());
         privileges.retainAll(parse(database, initial).privileges());
         return new MySqlGrants(database, privileges);

@@ -2,10 +2,9 @@ package io.distlock.txn.xa;
 
 import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.ReplicaCheck;
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 
 /**
  * Identifies the database of a connection in a way that survives a failover, and does not depend on poolers, addresses or roles. That is the
@@ -20,11 +19,9 @@ final class BranchScope {
         if (!DatabaseProduct.POSTGRESQL.isBehind(connection)) {
             return String.valueOf(connection.getCatalog());
         }
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(
-                        "SELECT system_identifier || '/' || current_database() FROM pg_control_system()")) {
-            row.next();
-            return String.valueOf(row.getString(1));
+        try {
+            return String.valueOf(Sql.text(
+                    connection, "SELECT system_identifier || '/' || current_database() FROM pg_control_system()", 1));
         } catch (SQLException e) {
             if (!ReplicaCheck.isUnavailableFunction(e)) {
                 throw e;

@@ -3,6 +3,7 @@ package io.distlock.txn.xa;
 import io.distlock.diagnostics.CauseChain;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.jdbc.DatabaseProduct;
+import io.distlock.jdbc.Sql;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
@@ -65,7 +66,7 @@ public final class ConnectionLockWait {
                         : query(connection, SHOW_LOCK_TIMEOUT));
         boolean isOwnShorter = !own.isZero() && own.compareTo(limit) < 0;
         if (isOwnShorter || session.isEmpty()) {
-            execute(setLockTimeout(isOwnShorter ? own : limit));
+            Sql.execute(connection, setLockTimeout(isOwnShorter ? own : limit));
         }
     }
 
@@ -80,7 +81,7 @@ public final class ConnectionLockWait {
             if (secondsToRestore == null) {
                 secondsToRestore = own;
             }
-            execute("SET SESSION innodb_lock_wait_timeout = " + seconds);
+            Sql.execute(connection, "SET SESSION innodb_lock_wait_timeout = " + seconds);
         }
     }
 
@@ -98,7 +99,7 @@ public final class ConnectionLockWait {
         Long seconds = secondsToRestore;
         if (seconds != null) {
             secondsToRestore = null;
-            execute("SET SESSION innodb_lock_wait_timeout = " + seconds);
+            Sql.execute(connection, "SET SESSION innodb_lock_wait_timeout = " + seconds);
         }
     }
 
@@ -157,12 +158,6 @@ public final class ConnectionLockWait {
                 row.next();
                 return row.getString(1);
             }
-        }
-    }
-
-    private void execute(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
         }
     }
 }

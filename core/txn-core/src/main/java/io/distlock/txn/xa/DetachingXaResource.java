@@ -1,8 +1,6 @@
 package io.distlock.txn.xa;
 
 import java.sql.Connection;
-import javax.transaction.xa.XAException;
-import javax.transaction.xa.Xid;
 
 /**
  * The resource of a MySQL server with {@code xa_detach_on_prepare}, whose connection can return to the pool once its branch is prepared.
@@ -11,41 +9,9 @@ import javax.transaction.xa.Xid;
  * transactions on it until phase two. With {@code pinGlobalTxToPhysicalConnection}, the drivers would send phase two over it while another
  * transaction uses it. As thread-safe as the connection.
  */
-final class DetachingXaResource extends MySqlStatements {
-
-    private final ReplicaBranches replica;
+final class DetachingXaResource extends RoleCheckingXaResource {
 
     DetachingXaResource(Connection connection) {
-        super(connection);
-        this.replica = new ReplicaBranches(connection);
-    }
-
-    @Override
-    public void start(Xid xid, int flags) throws XAException {
-        replica.beforeStart(flags);
-        super.start(xid, flags);
-    }
-
-    @Override
-    public int prepare(Xid xid) throws XAException {
-        if (replica.isReadOnly()) {
-            rollback(xid);
-            return XA_RDONLY;
-        }
-        int vote = super.prepare(xid);
-        replica.afterPrepare(this, xid);
-        return vote;
-    }
-
-    @Override
-    public void commit(Xid xid, boolean onePhase) throws XAException {
-        super.commit(xid, onePhase);
-        replica.afterCompletion();
-    }
-
-    @Override
-    public void rollback(Xid xid) throws XAException {
-        super.rollback(xid);
-        replica.afterCompletion();
+        super(connection, new MySqlStatements(connection));
     }
 }

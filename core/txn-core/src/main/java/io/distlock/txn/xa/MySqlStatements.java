@@ -13,7 +13,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 
 /** Sends the XA statements of MySQL and MariaDB. As thread-safe as the connection. */
-class MySqlStatements extends SqlXaResource {
+final class MySqlStatements extends SqlXaResource {
 
     /** The XA errors of the server, by its error number. */
     private static final Map<Integer, Integer> XA_ERRORS = Map.of(

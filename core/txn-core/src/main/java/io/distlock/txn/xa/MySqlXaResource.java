@@ -1,10 +1,9 @@
 package io.distlock.txn.xa;
 
 import io.distlock.jdbc.DatabaseProduct;
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -25,14 +24,12 @@ final class MySqlXaResource extends DelegatingXaResource {
 
     private final Connection connection;
     private final boolean isMariaDb;
-    private final ReplicaBranches replica;
     private boolean isAttached;
 
     private MySqlXaResource(Connection connection, XAResource driver, boolean isMariaDb) {
         super(driver);
         this.connection = connection;
         this.isMariaDb = isMariaDb;
-        this.replica = new ReplicaBranches(connection);
     }
 
     /** Returns the driver's resource unchanged unless the server is MySQL or MariaDB. */
@@ -42,32 +39,22 @@ final class MySqlXaResource extends DelegatingXaResource {
         }
         boolean isMariaDb = DatabaseProduct.isMariaDb(connection);
         return isMariaDb || !detachesOnPrepare(connection)
-                ? new MySqlXaResource(connection, driver, isMariaDb)
+                ? new RoleCheckingXaResource(connection, new MySqlXaResource(connection, driver, isMariaDb))
                 : new DetachingXaResource(connection);
     }
 
     @Override
-    public void start(Xid xid, int flags) throws XAException {
-        replica.beforeStart(flags);
-        super.start(xid, flags);
-    }
-
-    @Override
     public int prepare(Xid xid) throws XAException {
-        if (replica.isReadOnly()) {
-            rollback(xid);
-            return XA_RDONLY;
-        }
         try {
-            execute("SET @distlock_wait_timeout = @@SESSION.wait_timeout, SESSION wait_timeout = "
-                    + PREPARED_IDLE_SECONDS);
+            Sql.execute(
+                    connection,
+                    "SET @distlock_wait_timeout = @@SESSION.wait_timeout, SESSION wait_timeout = "
+                            + PREPARED_IDLE_SECONDS);
         } catch (SQLException e) {
             throw (XAException) new XAException(XAException.XAER_RMFAIL).initCause(e);
         }
         isAttached = true;
-        int vote = super.prepare(xid); // never XA_RDONLY on these servers; after a failure the connection is discarded
-        replica.afterPrepare(this, xid);
-        return vote;
+        return super.prepare(xid); // never XA_RDONLY on these servers; after a failure the connection is discarded
     }
 
     @Override
@@ -84,7 +71,6 @@ final class MySqlXaResource extends DelegatingXaResource {
         } finally {
             restoreIdleTimeout();
         }
-        replica.afterCompletion();
     }
 
     @Override
@@ -94,7 +80,6 @@ final class MySqlXaResource extends DelegatingXaResource {
         } finally {
             restoreIdleTimeout();
         }
-        replica.afterCompletion();
     }
 
     private void restoreIdleTimeout() {
@@ -103,22 +88,15 @@ final class MySqlXaResource extends DelegatingXaResource {
         }
         isAttached = false;
         try {
-            execute("SET SESSION wait_timeout = @distlock_wait_timeout");
+            Sql.execute(connection, "SET SESSION wait_timeout = @distlock_wait_timeout");
         } catch (SQLException e) {
             log.debug("Cannot restore wait_timeout after an XA branch because the connection has failed", e);
         }
     }
 
-    private void execute(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
-    }
-
     private static boolean detachesOnPrepare(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT @@xa_detach_on_prepare")) {
-            return row.next() && row.getBoolean(1);
+        try {
+            return Sql.isTrue(connection, "SELECT @@xa_detach_on_prepare");
         } catch (SQLException e) {
             if (e.getErrorCode() == UNKNOWN_VARIABLE) {
                 return false; // before MySQL 8.0.29

@@ -1,8 +1,8 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -21,9 +21,7 @@ final class PortablePostgresWork implements SessionWork {
 
     @Override
     public void requireUnharmed() throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SELECT 1");
-        }
+        Sql.execute(connection, "SELECT 1");
     }
 
     /** Adds the check to the driver's resource, which would report an aborted transaction as prepared or committed. */

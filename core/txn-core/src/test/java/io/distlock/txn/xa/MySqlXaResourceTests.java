@@ -54,7 +54,7 @@ class MySqlXaResourceTests {
             throw new SQLException("Unknown system variable 'xa_detach_on_prepare'", "HY000", 1193);
         });
 
-        assertThat(resource).isInstanceOf(MySqlXaResource.class);
+        assertThat(resource).isExactlyInstanceOf(RoleCheckingXaResource.class);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.jdbc.Sql;
 import io.distlock.jdbc.SqlDialect;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -70,17 +71,10 @@ record MySqlLogDialect(SqlDialect sql) implements LogDialect {
                         "sync_binlog is not 1: after a crash of its machine the database rolls back what its binary log lacks, so it can lose decisions; set it to 1");
             }
         }
-        if (isInGalera(connection)) {
+        if ("ON".equals(Sql.text(connection, "SHOW VARIABLES LIKE 'wsrep_on'", 2))) {
             warnings.add("it is a node of a Galera cluster, whose nodes do not know each other's locks:"
                     + " all instances have to work on one and the same node, or a fenced coordinator may still commit");
         }
         return warnings;
-    }
-
-    private static boolean isInGalera(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SHOW VARIABLES LIKE 'wsrep_on'")) {
-            return row.next() && row.getString(2).equals("ON");
-        }
     }
 }

@@ -1,8 +1,8 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 
 /**
  * A setting that a database knows for a whole session only, so that it is made before a step and undone after it.
@@ -13,13 +13,7 @@ import java.sql.Statement;
 record SessionSetting(String make, String undo) {
 
     <T> T during(Connection connection, Steps.Step<T> step) throws SQLException {
-        execute(connection, make);
-        return step.runAndRestore(connection, used -> execute(used, undo));
-    }
-
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
+        Sql.execute(connection, make);
+        return step.runAndRestore(connection, used -> Sql.execute(used, undo));
     }
 }

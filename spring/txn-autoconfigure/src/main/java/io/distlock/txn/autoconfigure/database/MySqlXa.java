@@ -2,13 +2,12 @@ package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
+import io.distlock.jdbc.Sql;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.UnsupportedDatabaseException;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -82,9 +81,6 @@ final class MySqlXa {
     }
 
     private static Optional<String> valueOf(Connection connection, String variable) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SHOW VARIABLES LIKE '" + variable + "'")) {
-            return row.next() ? Optional.ofNullable(row.getString(2)) : Optional.empty();
-        }
+        return Optional.ofNullable(Sql.text(connection, "SHOW VARIABLES LIKE '" + variable + "'", 2));
     }
 }

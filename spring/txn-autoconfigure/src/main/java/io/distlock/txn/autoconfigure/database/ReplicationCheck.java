@@ -5,12 +5,11 @@ import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.DriverConnection;
 import io.distlock.jdbc.ReplicaCheck;
+import io.distlock.jdbc.Sql;
 import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.tcc.LocalTransactionException;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.apache.commons.logging.Log;
@@ -68,15 +67,13 @@ public final class ReplicationCheck {
             if (!DatabaseProduct.POSTGRESQL.isBehind(connection)) {
                 return false;
             }
-            try (Statement statement = DriverConnection.of(connection).createStatement();
-                    ResultSet row = statement.executeQuery(
-                            "SELECT " + SynchronousStandby.IS_CONFIGURED + ReplicaCheck.ROUTED_AS_WRITE)) {
-                boolean isConfigured = row.next() && row.getBoolean(1);
-                if (!connection.getAutoCommit()) {
-                    connection.rollback(); // the pool has not seen the query
-                }
-                return isConfigured;
+            boolean isConfigured = Sql.isTrue(
+                    DriverConnection.of(connection),
+                    "SELECT " + SynchronousStandby.IS_CONFIGURED + ReplicaCheck.ROUTED_AS_WRITE);
+            if (!connection.getAutoCommit()) {
+                connection.rollback(); // the pool has not seen the query
             }
+            return isConfigured;
         } catch (SQLException e) {
             logger.debug("Cannot determine whether the database has a synchronous standby", e);
             hasInspected.set(false);

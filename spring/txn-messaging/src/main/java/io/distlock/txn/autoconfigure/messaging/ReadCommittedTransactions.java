@@ -1,11 +1,11 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.jdbc.DatabaseProduct;
+import io.distlock.jdbc.Sql;
 import io.distlock.txn.tcc.JdbcLocalTransactions;
 import io.distlock.txn.tcc.LocalTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +29,7 @@ final class ReadCommittedTransactions implements LocalTransactions {
     public <T extends @Nullable Object> T inTransaction(LocalWork<T> work) throws Exception {
         return transactions.inTransaction(connection -> {
             if (needsStatement(connection)) {
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-                }
+                Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
             }
             return work.run(connection);
         });

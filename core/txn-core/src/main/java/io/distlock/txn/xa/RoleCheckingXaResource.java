@@ -1,9 +1,9 @@
 package io.distlock.txn.xa;
 
 import io.distlock.jdbc.ReplicaCheck;
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -22,7 +22,7 @@ import javax.transaction.xa.Xid;
  * <p>A branch that starts on a replica is read-only, so that it can vote without a prepare. A replica would prepare a read, which recovery
  * cannot tell from its copy of a branch of the primary, and whose locks stop the replication.
  */
-final class ReplicaBranches {
+class RoleCheckingXaResource extends DelegatingXaResource {
 
     private final Connection connection;
 
@@ -30,50 +30,64 @@ final class ReplicaBranches {
     private boolean isReplica;
     private boolean hasUnpreparedBranch;
 
-    ReplicaBranches(Connection connection) {
+    RoleCheckingXaResource(Connection connection, XAResource resource) {
+        super(resource);
         this.connection = connection;
     }
 
     /** Checks the role, unless the last check found a primary. */
-    void beforeStart(int flags) throws XAException {
+    @Override
+    public void start(Xid xid, int flags) throws XAException {
         hasUnpreparedBranch = true;
-        if (flags != XAResource.TMNOFLAGS || (wasChecked && !isReplica)) {
-            return;
-        }
-        try {
-            isReplica = ReplicaCheck.isReplica(connection);
-            wasChecked = true;
-            if (isReplica) {
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute("SET TRANSACTION READ ONLY");
+        if (flags == TMNOFLAGS && (!wasChecked || isReplica)) {
+            try {
+                isReplica = ReplicaCheck.isReplica(connection);
+                wasChecked = true;
+                if (isReplica) {
+                    Sql.execute(connection, "SET TRANSACTION READ ONLY");
                 }
+            } catch (SQLException e) {
+                throw SqlXaResource.failure(XAException.XAER_RMFAIL, e);
             }
-        } catch (SQLException e) {
-            throw SqlXaResource.failure(XAException.XAER_RMFAIL, e);
         }
+        super.start(xid, flags);
     }
 
     /** Rolls the branch back and votes no if the server has become read-only. */
-    void afterPrepare(XAResource resource, Xid xid) throws XAException {
+    @Override
+    public int prepare(Xid xid) throws XAException {
+        if (isReplica) {
+            rollback(xid);
+            return XA_RDONLY;
+        }
+        int vote = super.prepare(xid);
         if (isDemoted()) {
-            resource.rollback(xid);
+            rollback(xid);
             throw failure(XAException.XA_RBROLLBACK, "so a new primary may lack the branch");
         }
         hasUnpreparedBranch = false;
+        return vote;
+    }
+
+    @Override
+    public void commit(Xid xid, boolean onePhase) throws XAException {
+        super.commit(xid, onePhase);
+        afterCompletion();
+    }
+
+    @Override
+    public void rollback(Xid xid) throws XAException {
+        super.rollback(xid);
+        afterCompletion();
     }
 
     /** Fails after the commit or rollback of a prepared branch if the server has become read-only, so that the command is retried. */
-    void afterCompletion() throws XAException {
+    private void afterCompletion() throws XAException {
         if (hasUnpreparedBranch) {
             hasUnpreparedBranch = false; // the server itself rejects a one-phase commit
         } else if (isDemoted()) {
             throw failure(XAException.XAER_RMFAIL, "so the branch may still be prepared on a new primary");
         }
-    }
-
-    /** Whether the server rejects writes in the branch that was started last. */
-    boolean isReadOnly() {
-        return isReplica;
     }
 
     private boolean isDemoted() throws XAException {
