@@ -9,13 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Sends many requests in batches, so that one call does not fill the queue of the server. */
-public final class BatchedRequests {
-
-    private final int size;
-
-    public BatchedRequests(int size) {
-        this.size = size;
-    }
+public record BatchedRequests(int size) {
 
     /** Those that were there, in their order; fails if one failed. */
     public <T, R> CompletionStage<List<R>> present(

@@ -20,18 +20,10 @@ import org.slf4j.LoggerFactory;
  * Finishes the decisions of one incarnation: all of them if its coordinator is gone, or those that are left over of this process. Two
  * processes may do the same at the same time. Thread-safe; results are in {@link RecoveryFindings}.
  */
-final class OwnerRecovery {
+record OwnerRecovery(EngineSetup setup, DecisionRecovery decisions) {
 
     private static final Logger log = LoggerFactory.getLogger(OwnerRecovery.class);
     static final int PAGE = 100;
-
-    private final EngineSetup setup;
-    private final DecisionRecovery decisions;
-
-    OwnerRecovery(EngineSetup setup, DecisionRecovery decisions) {
-        this.setup = setup;
-        this.decisions = decisions;
-    }
 
     /** How many decisions of an incarnation remain after a visit. */
     record Remaining(int kept, int open) {

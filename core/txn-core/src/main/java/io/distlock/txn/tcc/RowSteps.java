@@ -10,26 +10,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What both fences do with rows: steps in transactions of their own, looked at again when a rival was faster. Thread-safe. */
-final class RowSteps {
+record RowSteps(LocalTransactions transactions, BranchRows rows) {
 
     /** A row changes a few times in its life, so whoever loses so often is not losing to rivals. */
     private static final int ATTEMPTS_MAX = 5;
-
-    private final LocalTransactions transactions;
-    private final BranchRows rows;
-
-    RowSteps(LocalTransactions transactions, BranchRows rows) {
-        this.transactions = transactions;
-        this.rows = rows;
-    }
-
-    LocalTransactions transactions() {
-        return transactions;
-    }
-
-    BranchRows rows() {
-        return rows;
-    }
 
     /** One transaction, in which nobody else changes the row after it was moved. */
     <T extends @Nullable Object> T step(LocalWork<T> work) throws Exception {

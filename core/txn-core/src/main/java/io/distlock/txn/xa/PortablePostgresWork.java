@@ -11,13 +11,7 @@ import javax.transaction.xa.Xid;
  * The fallback for {@link PostgresWork} when the internal API of the driver is unavailable. It costs one more statement to detect a
  * transaction that the server has aborted, and does not detect COMMIT or ROLLBACK sent as SQL. As thread-safe as the connection.
  */
-final class PortablePostgresWork implements SessionWork {
-
-    private final Connection connection;
-
-    PortablePostgresWork(Connection connection) {
-        this.connection = connection;
-    }
+record PortablePostgresWork(Connection connection) implements SessionWork {
 
     @Override
     public void requireUnharmed() throws SQLException {

@@ -17,15 +17,9 @@ import org.springframework.util.ClassUtils;
  * those of the test. It runs after all context customizers and before conditions are evaluated. Confined to the thread that starts the
  * context.
  */
-final class SingleServiceProperties implements BeanDefinitionRegistryPostProcessor {
+record SingleServiceProperties(ConfigurableEnvironment environment) implements BeanDefinitionRegistryPostProcessor {
 
     private static final String URL = "spring.datasource.url";
-
-    private final ConfigurableEnvironment environment;
-
-    SingleServiceProperties(ConfigurableEnvironment environment) {
-        this.environment = environment;
-    }
 
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {

@@ -11,15 +11,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /** Decisions that are recorded in the transaction of an initiator. Thread-safe. */
-final class Rides {
-
-    private final Decisions decisions;
-    private final Lifetime lifetime;
-
-    Rides(Decisions decisions, Lifetime lifetime) {
-        this.decisions = decisions;
-        this.lifetime = lifetime;
-    }
+record Rides(Decisions decisions, Lifetime lifetime) {
 
     /** See {@link JdbcDecisionLog#commitIn}. */
     void commit(Connection connection, DecisionRecord commit) throws SQLException {

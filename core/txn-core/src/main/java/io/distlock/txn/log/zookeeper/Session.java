@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The stages complete on the event thread of the handle. What the server found in the way of a write is a {@link Code}, anything
  * else that went wrong a {@link KeeperException}. Thread-safe.
  */
-final class Session {
+record Session(ZooKeeper zooKeeper) {
 
     static final BatchedRequests BATCHES = new BatchedRequests(100);
 
@@ -35,12 +35,6 @@ final class Session {
             EnumSet.of(Code.OK, Code.NONODE, Code.NODEEXISTS, Code.NOTEMPTY, Code.BADVERSION);
 
     record Data(byte[] bytes, int version) {}
-
-    private final ZooKeeper zooKeeper;
-
-    Session(ZooKeeper zooKeeper) {
-        this.zooKeeper = zooKeeper;
-    }
 
     /** False for good once the session has expired or was closed: nothing is sent in it any more. */
     boolean isAlive() {

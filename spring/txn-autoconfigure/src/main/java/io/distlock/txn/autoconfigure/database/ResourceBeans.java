@@ -9,15 +9,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** The beans of an application that may be XA resources; makes them if need be. Thread-safe. */
-public final class ResourceBeans {
+public record ResourceBeans(ConfigurableListableBeanFactory beans) {
 
     private static final String CONNECTION_FACTORY = "jakarta.jms.ConnectionFactory";
-
-    private final ConfigurableListableBeanFactory beans;
-
-    public ResourceBeans(ConfigurableListableBeanFactory beans) {
-        this.beans = beans;
-    }
 
     List<Object> all() {
         List<Object> all = new ArrayList<>(dataSources().values());

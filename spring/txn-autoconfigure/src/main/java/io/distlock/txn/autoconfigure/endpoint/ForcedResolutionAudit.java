@@ -9,17 +9,11 @@ import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Writes forced resolutions to the log and publishes them as audit events, of type {@code DISTLOCK_FORCED_RESOLUTION}. */
-final class ForcedResolutionAudit {
+record ForcedResolutionAudit(ApplicationEventPublisher publisher) {
 
     static final String TYPE = "DISTLOCK_FORCED_RESOLUTION";
 
     private static final Logger log = LoggerFactory.getLogger(ForcedResolutionAudit.class);
-
-    private final ApplicationEventPublisher publisher;
-
-    ForcedResolutionAudit(ApplicationEventPublisher publisher) {
-        this.publisher = publisher;
-    }
 
     @SuppressWarnings("NullAway") // JDK 17 and 25 read different null annotations for the data of an audit event
     void record(String user, ForcedResolution resolution) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Resolves transactions as an operator orders. Everything goes through the register of the log, so no decision is ever contradicted.
  * Thread-safe.
  */
-final class ForcedResolutions {
+record ForcedResolutions(InstantSource clock) {
 
     /** An ABORT that is read proves nothing about branches that have ended: a COMMIT may have been obeyed and forgotten. */
     static final String NO_PROOF =
@@ -28,12 +28,6 @@ final class ForcedResolutions {
     static final String UNKNOWN = "unknown";
 
     private static final int WRITER_LENGTH_MAX = 256;
-
-    private final InstantSource clock;
-
-    ForcedResolutions(InstantSource clock) {
-        this.clock = clock;
-    }
 
     /**
      * What became of an order.

@@ -21,19 +21,11 @@ import java.util.stream.Stream;
  * Completes a prepared branch whose decision log is permanently lost, with an outcome that only the operator vouches for. The outcome is
  * stored, so that a log that returns after all cannot contradict it unnoticed. Thread-safe.
  */
-final class LostLogResolution {
+record LostLogResolution(Supplier<Stream<ParticipantSource>> sources, boolean createsTable) {
 
     private static final String COMPLETED = "Apply the same outcome to the transaction's other branches.";
     private static final String REMEMBERED =
             "If the log returns with another decision, both services report a heuristic outcome.";
-
-    private final Supplier<Stream<ParticipantSource>> sources;
-    private final boolean createsTable;
-
-    LostLogResolution(Supplier<Stream<ParticipantSource>> sources, boolean createsTable) {
-        this.sources = sources;
-        this.createsTable = createsTable;
-    }
 
     /** @param log empty if no known service owns the transaction's log */
     Result complete(RunningEngine engine, Optional<DecidingLog> log, BranchId branch, Decision outcome) {

@@ -26,28 +26,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the business key to a transaction, and tells which calls and databases its branches stand for. Thread-safe. */
-final class TransactionDescriptions {
+/**
+ * Adds the business key to a transaction, and tells which calls and databases its branches stand for. Thread-safe.
+ *
+ * @param handlers finds the handler of the incoming call that prepared a branch
+ */
+record TransactionDescriptions(
+        TransactionEngines engines,
+        Supplier<Stream<ParticipantSource>> sources,
+        Function<BranchId, Optional<String>> handlers) {
 
     /** The number of a call of this process, optionally followed by its delivery and the name of its stores. */
     private static final Pattern DIRECT_CALL = Pattern.compile("(\\d+)(?:\\.\\d+(?:\\.0\\d*\\.\\d+)?)?");
 
     private static final Pattern ONE_LEVEL = Pattern.compile("(?:\\.0\\d*)?\\.\\d+");
     private static final String ENDED = "ended";
-
-    private final TransactionEngines engines;
-    private final Supplier<Stream<ParticipantSource>> sources;
-    private final Function<BranchId, Optional<String>> handlers;
-
-    /** @param handlers finds the handler of the incoming call that prepared a branch */
-    TransactionDescriptions(
-            TransactionEngines engines,
-            Supplier<Stream<ParticipantSource>> sources,
-            Function<BranchId, Optional<String>> handlers) {
-        this.handlers = handlers;
-        this.engines = engines;
-        this.sources = sources;
-    }
 
     List<TransactionView> addTo(Collection<TransactionView> views) {
         Set<String> resources = sources.get()

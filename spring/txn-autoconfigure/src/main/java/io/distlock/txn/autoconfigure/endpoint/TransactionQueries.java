@@ -31,32 +31,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 
-/** Finds the transactions that the endpoint shows. Thread-safe. */
-final class TransactionQueries {
+/**
+ * Finds the transactions that the endpoint shows. Thread-safe.
+ *
+ * @param readOnly what it needs to resolve a transaction; null where it is allowed
+ */
+record TransactionQueries(
+        TransactionEngines engines,
+        BranchArguments arguments,
+        TransactionDescriptions descriptions,
+        BoundedQueries queries,
+        @Nullable String readOnly) {
 
     private static final int PAGES_MAX = 1000;
     private static final int PAGE_SIZE = 100;
     private static final int IN_DOUBT_MAX = 1000;
-
-    private final TransactionEngines engines;
-    private final BranchArguments arguments;
-    private final TransactionDescriptions descriptions;
-    private final BoundedQueries queries;
-    private final @Nullable String readOnly;
-
-    /** @param readOnly what it needs to resolve a transaction; null where it is allowed */
-    TransactionQueries(
-            TransactionEngines engines,
-            BranchArguments arguments,
-            TransactionDescriptions descriptions,
-            BoundedQueries queries,
-            @Nullable String readOnly) {
-        this.descriptions = descriptions;
-        this.queries = queries;
-        this.arguments = arguments;
-        this.engines = engines;
-        this.readOnly = readOnly;
-    }
 
     /** Lists what is open here, decided in the logs or prepared in this service, and the recent outcomes. */
     TransactionList list(int limit, TextFilter filter) {

@@ -19,17 +19,10 @@ import java.util.function.Supplier;
  * Asks each decision log in use for a sign of life, and shows what recovery saw last. Branches in doubt are a detail: a restart, which
  * DOWN may lead to, does not help them.
  */
-public final class TransactionsHealthCheck implements HealthCheck {
+public record TransactionsHealthCheck(TransactionEngines engines, Supplier<List<HealthDetails>> more)
+        implements HealthCheck {
 
     private static final int PING_SECONDS_MAX = 5;
-
-    private final TransactionEngines engines;
-    private final Supplier<List<HealthDetails>> more;
-
-    public TransactionsHealthCheck(TransactionEngines engines, Supplier<List<HealthDetails>> more) {
-        this.engines = engines;
-        this.more = more;
-    }
 
     @Override
     public String failureMessage() {

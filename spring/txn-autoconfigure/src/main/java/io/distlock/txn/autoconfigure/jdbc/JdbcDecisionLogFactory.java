@@ -28,32 +28,20 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 
-/** Makes logs in a database of the application. Thread-safe. */
-final class JdbcDecisionLogFactory implements DecisionLogFactory, StartupRecovery.LogFactory {
-
-    private final LogDataSources dataSources;
-    private final JdbcDecisionLogOptions options;
-    private final Optional<String> owner;
-    private final SchemaInitialization initialization;
-    private final Consumer<DataSource> inUse;
-
-    /**
-     * @param owner the name of this service if the log is its own
-     * @param initialization of its tables
-     * @param inUse is told the database of each log
-     */
-    JdbcDecisionLogFactory(
-            LogDataSources dataSources,
-            JdbcDecisionLogOptions options,
-            Optional<String> owner,
-            SchemaInitialization initialization,
-            Consumer<DataSource> inUse) {
-        this.dataSources = dataSources;
-        this.options = options;
-        this.owner = owner;
-        this.initialization = initialization;
-        this.inUse = inUse;
-    }
+/**
+ * Makes logs in a database of the application. Thread-safe.
+ *
+ * @param owner the name of this service if the log is its own
+ * @param initialization of its tables
+ * @param inUse is told the database of each log
+ */
+record JdbcDecisionLogFactory(
+        LogDataSources dataSources,
+        JdbcDecisionLogOptions options,
+        Optional<String> owner,
+        SchemaInitialization initialization,
+        Consumer<DataSource> inUse)
+        implements DecisionLogFactory, StartupRecovery.LogFactory {
 
     @Override
     public String type() {

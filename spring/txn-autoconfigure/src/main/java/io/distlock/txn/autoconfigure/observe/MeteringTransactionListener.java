@@ -8,15 +8,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /** Meters the events of one engine. Thread-safe. */
-final class MeteringTransactionListener implements TransactionListener {
-
-    private final String log;
-    private final MeterRegistry registry;
-
-    MeteringTransactionListener(String log, MeterRegistry registry) {
-        this.log = log;
-        this.registry = registry;
-    }
+record MeteringTransactionListener(String log, MeterRegistry registry) implements TransactionListener {
 
     @Override
     public void heuristic(Transaction transaction, Heuristic heuristic) {

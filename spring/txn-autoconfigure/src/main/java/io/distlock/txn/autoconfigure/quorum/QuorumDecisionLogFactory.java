@@ -8,15 +8,8 @@ import io.distlock.txn.log.quorum.QuorumDecisionLog;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** Makes logs on the register of the application. Only used where they are asked for by name. Thread-safe. */
-final class QuorumDecisionLogFactory implements DecisionLogFactory {
-
-    private final BeanChoice<Register> registers;
-    private final QuorumLogProperties properties;
-
-    QuorumDecisionLogFactory(BeanChoice<Register> registers, QuorumLogProperties properties) {
-        this.registers = registers;
-        this.properties = properties;
-    }
+record QuorumDecisionLogFactory(BeanChoice<Register> registers, QuorumLogProperties properties)
+        implements DecisionLogFactory {
 
     @Override
     public String type() {

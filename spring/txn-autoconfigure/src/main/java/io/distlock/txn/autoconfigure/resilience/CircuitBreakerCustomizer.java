@@ -13,13 +13,7 @@ import java.util.function.Supplier;
  * Begins no transaction while the circuit breaker {@code distlock-txn-<log>} is open. What has begun always goes through: a decision or
  * a branch must never wait for a breaker.
  */
-final class CircuitBreakerCustomizer implements TransactionEngineCustomizer {
-
-    private final CircuitBreakers breakers;
-
-    CircuitBreakerCustomizer(CircuitBreakers breakers) {
-        this.breakers = breakers;
-    }
+record CircuitBreakerCustomizer(CircuitBreakers breakers) implements TransactionEngineCustomizer {
 
     @Override
     public Transaction begin(String log, TransactionOptions options, Supplier<Transaction> begin) {

@@ -21,18 +21,12 @@ import org.springframework.core.env.MapPropertySource;
  * may empty their database or have none. The defaults have the lowest precedence, and do not apply if the context has a secret or sets {@code
  * distlock.txn.http.enabled}. It runs after all context customizers and before conditions are evaluated. Confined to the thread that starts the context.
  */
-final class TestDefaults implements BeanDefinitionRegistryPostProcessor {
+record TestDefaults(ConfigurableApplicationContext context) implements BeanDefinitionRegistryPostProcessor {
 
     private static final String SOURCE = ServiceList.TEST_DEFAULTS;
     private static final String HTTP = "distlock.txn.http.enabled";
     private static final String SECRET = "distlock.txn.secret";
     private static final String LOG_TYPE = "distlock.txn.log.type";
-
-    private final ConfigurableApplicationContext context;
-
-    TestDefaults(ConfigurableApplicationContext context) {
-        this.context = context;
-    }
 
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {

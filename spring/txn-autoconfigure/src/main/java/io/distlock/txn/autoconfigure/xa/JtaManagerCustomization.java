@@ -12,13 +12,7 @@ import org.springframework.transaction.jta.JtaTransactionManager;
  * exist: Hibernate needs that manager, so a listener that uses a repository would otherwise form a cycle. Confined to the thread that starts
  * the context.
  */
-final class JtaManagerCustomization implements SmartInitializingSingleton {
-
-    private final BeanFactory beans;
-
-    JtaManagerCustomization(BeanFactory beans) {
-        this.beans = beans;
-    }
+record JtaManagerCustomization(BeanFactory beans) implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {

@@ -20,15 +20,9 @@ import org.springframework.util.StringUtils;
  * Warns at startup about methods with propagation {@code NESTED}. It never rejects them, because they work when they are called without a
  * transaction. Confined to the thread that starts the context.
  */
-final class NestedMethodCheck implements SmartInitializingSingleton {
+record NestedMethodCheck(ConfigurableListableBeanFactory beans) implements SmartInitializingSingleton {
 
     private static final Log logger = LogFactory.getLog(NestedMethodCheck.class);
-
-    private final ConfigurableListableBeanFactory beans;
-
-    NestedMethodCheck(ConfigurableListableBeanFactory beans) {
-        this.beans = beans;
-    }
 
     @Override
     public void afterSingletonsInstantiated() {

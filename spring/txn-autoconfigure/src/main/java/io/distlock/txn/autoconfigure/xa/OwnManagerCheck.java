@@ -11,15 +11,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
 
 /** Reports transaction managers of the application that keep {@code @Transactional} out of JTA. Confined to the thread that starts the context. */
-final class OwnManagerCheck implements SmartInitializingSingleton {
-
-    private final ListableBeanFactory beans;
-    private final Problems problems;
-
-    OwnManagerCheck(ListableBeanFactory beans, Problems problems) {
-        this.beans = beans;
-        this.problems = problems;
-    }
+record OwnManagerCheck(ListableBeanFactory beans, Problems problems) implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {

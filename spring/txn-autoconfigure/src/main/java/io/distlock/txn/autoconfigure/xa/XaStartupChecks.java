@@ -12,19 +12,10 @@ import javax.sql.DataSource;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /** Rejects data sources and connection factories that JTA would leave out. Confined to the thread that starts the context. */
-final class XaStartupChecks implements SmartInitializingSingleton {
+record XaStartupChecks(XaProperties properties, XaResources resources, ResourceBeans beans)
+        implements SmartInitializingSingleton {
 
     private static final String NOT_XA_ON_PURPOSE = "nonXa";
-
-    private final XaProperties properties;
-    private final XaResources resources;
-    private final ResourceBeans beans;
-
-    XaStartupChecks(XaProperties properties, XaResources resources, ResourceBeans beans) {
-        this.properties = properties;
-        this.resources = resources;
-        this.beans = beans;
-    }
 
     @Override
     public void afterSingletonsInstantiated() {

@@ -8,13 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** Meters the backlog of messages. Looks the outbox up late, because its DataSource may depend on the registry. Thread-safe. */
-final class MessageMetrics implements MeterBinder {
-
-    private final ObjectProvider<Outbox> outbox;
-
-    MessageMetrics(ObjectProvider<Outbox> outbox) {
-        this.outbox = outbox;
-    }
+record MessageMetrics(ObjectProvider<Outbox> outbox) implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {

@@ -13,15 +13,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** Serializes a message in a producer span, whose context is stored with it and so survives retries and restarts. Thread-safe. */
-final class MessageSerializer {
-
-    private final MessageBrokers brokers;
-    private final Supplier<ObservationRegistry> observations;
-
-    MessageSerializer(MessageBrokers brokers, Supplier<ObservationRegistry> observations) {
-        this.brokers = brokers;
-        this.observations = observations;
-    }
+record MessageSerializer(MessageBrokers brokers, Supplier<ObservationRegistry> observations) {
 
     StoredMessage serialize(OutgoingMessage message, String id) {
         Map<String, String> headers = new LinkedHashMap<>();

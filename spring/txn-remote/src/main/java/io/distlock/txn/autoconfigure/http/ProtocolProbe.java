@@ -22,7 +22,11 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
 /** Determines whether a service runs distlock, with GET and OPTIONS requests that every version serves. Thread-safe. */
-final class ProtocolProbe {
+record ProtocolProbe(
+        Function<String, List<RemoteCalls.Order>> requests,
+        Function<HttpTarget, Optional<CommandSender>> senders,
+        Supplier<TargetAddresses> addresses,
+        TargetClients clients) {
 
     private static final Log logger = LogFactory.getLog(ProtocolProbe.class);
 
@@ -43,22 +47,6 @@ final class ProtocolProbe {
         /** Rejected either by a service without distlock, or by a gateway in front of one with it. */
         DENIED,
         UNREACHABLE
-    }
-
-    private final Function<String, List<RemoteCalls.Order>> requests;
-    private final Function<HttpTarget, Optional<CommandSender>> senders;
-    private final Supplier<TargetAddresses> addresses;
-    private final TargetClients clients;
-
-    ProtocolProbe(
-            Function<String, List<RemoteCalls.Order>> requests,
-            Function<HttpTarget, Optional<CommandSender>> senders,
-            Supplier<TargetAddresses> addresses,
-            TargetClients clients) {
-        this.requests = requests;
-        this.senders = senders;
-        this.addresses = addresses;
-        this.clients = clients;
     }
 
     /**

@@ -10,13 +10,7 @@ import java.util.Optional;
 import org.springframework.cloud.client.ServiceInstance;
 
 /** Rotates through the registered instances of a service. Thread-safe. */
-final class DiscoveredAddresses implements CachedAddresses {
-
-    private final RegisteredInstances registry;
-
-    DiscoveredAddresses(RegisteredInstances registry) {
-        this.registry = registry;
-    }
+record DiscoveredAddresses(RegisteredInstances registry) implements CachedAddresses {
 
     @Override
     public URI of(String target, URI base) {

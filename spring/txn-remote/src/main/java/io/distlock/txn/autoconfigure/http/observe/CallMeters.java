@@ -8,13 +8,7 @@ import java.time.Duration;
 import java.util.Locale;
 
 /** Meters calls to other services, by target, and what is refused of theirs. Thread-safe. */
-final class CallMeters implements CallListener {
-
-    private final MeterRegistry registry;
-
-    CallMeters(MeterRegistry registry) {
-        this.registry = registry;
-    }
+record CallMeters(MeterRegistry registry) implements CallListener {
 
     @Override
     public void called(String target, End end, Duration duration) {

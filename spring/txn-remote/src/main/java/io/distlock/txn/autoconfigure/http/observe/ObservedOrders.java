@@ -15,13 +15,7 @@ import java.util.Map;
  * Observes orders to branches as {@code distlock.transaction.order}, whose trace goes on in the other service, since what is observed may
  * add its headers. Thread-safe.
  */
-final class ObservedOrders implements OrderTracing {
-
-    private final ObservationRegistry registry;
-
-    ObservedOrders(ObservationRegistry registry) {
-        this.registry = registry;
-    }
+record ObservedOrders(ObservationRegistry registry) implements OrderTracing {
 
     @Override
     public Answer trace(HttpTarget target, Order order, Sender sender) throws Exception {

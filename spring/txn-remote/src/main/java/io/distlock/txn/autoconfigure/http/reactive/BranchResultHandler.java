@@ -12,15 +12,9 @@ import reactor.core.publisher.Mono;
  * Observes the results of incoming calls, and then lets the application's own handler write the response. It marks the result's publisher, and
  * records a response that an {@link ExceptionHandler} has made, because its status need not show that the work has failed. Thread-safe.
  */
-final class BranchResultHandler implements HandlerResultHandler, Ordered {
+record BranchResultHandler(ObjectProvider<HandlerResultHandler> handlers) implements HandlerResultHandler, Ordered {
 
     private static final String ATTRIBUTE = BranchResultHandler.class.getName();
-
-    private final ObjectProvider<HandlerResultHandler> handlers;
-
-    BranchResultHandler(ObjectProvider<HandlerResultHandler> handlers) {
-        this.handlers = handlers;
-    }
 
     static boolean hasHandledException(ServerWebExchange exchange) {
         return exchange.getAttributes().containsKey(ATTRIBUTE);

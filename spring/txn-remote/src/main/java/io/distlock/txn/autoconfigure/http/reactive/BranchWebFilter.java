@@ -45,29 +45,15 @@ import reactor.util.context.ContextView;
  * <p>A call runs on a {@link BranchThread} from a bounded scheduler, where it may block. Only the work on that thread joins. The Reactor
  * context holds the transaction under {@link Transaction}. Thread-safe.
  */
-final class BranchWebFilter implements WebFilter, Ordered {
+record BranchWebFilter(
+        IncomingBranches branches, HttpBranchThreads threads, Supplier<ServerCodecConfigurer> codecs, Limits limits)
+        implements WebFilter, Ordered {
 
     private static final int TOO_LARGE = 413;
     private static final int UNAVAILABLE = 503;
 
-    private final IncomingBranches branches;
-    private final HttpBranchThreads threads;
-    private final Supplier<ServerCodecConfigurer> codecs;
-    private final Limits limits;
-
     /** Of requests and responses, in bytes, and where the filter stands. */
     record Limits(int requestBytesMax, int responseBytesMax, int order) {}
-
-    BranchWebFilter(
-            IncomingBranches branches,
-            HttpBranchThreads threads,
-            Supplier<ServerCodecConfigurer> codecs,
-            Limits limits) {
-        this.branches = branches;
-        this.threads = threads;
-        this.codecs = codecs;
-        this.limits = limits;
-    }
 
     @Override
     public int getOrder() {

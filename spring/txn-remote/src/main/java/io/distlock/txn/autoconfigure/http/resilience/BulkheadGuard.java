@@ -12,15 +12,9 @@ import io.github.resilience4j.bulkhead.BulkheadRegistry;
  * bulkhead or the registry's default. Resilience4j's starter creates a registry unasked, whose built-in limit would fail transactions.
  * Thread-safe.
  */
-final class BulkheadGuard implements CallGuard {
+record BulkheadGuard(BulkheadRegistry registry) implements CallGuard {
 
     private static final BulkheadConfig BUILT_IN = BulkheadConfig.ofDefaults();
-
-    private final BulkheadRegistry registry;
-
-    BulkheadGuard(BulkheadRegistry registry) {
-        this.registry = registry;
-    }
 
     @Override
     public Permit enter(String target) {

@@ -7,13 +7,7 @@ import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 
 /** Sends no calls to a service while the circuit breaker {@code distlock-txn-http-<target>} is open. Thread-safe. */
-final class CircuitBreakerGuard implements CallGuard {
-
-    private final CircuitBreakers breakers;
-
-    CircuitBreakerGuard(CircuitBreakers breakers) {
-        this.breakers = breakers;
-    }
+record CircuitBreakerGuard(CircuitBreakers breakers) implements CallGuard {
 
     @Override
     public Permit enter(String target) {

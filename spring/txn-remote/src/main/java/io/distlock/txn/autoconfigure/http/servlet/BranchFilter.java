@@ -30,7 +30,7 @@ import org.springframework.web.filter.ServerHttpObservationFilter;
  * <p>It comes before Spring Security: whether a transaction may be joined, or ended, is proved by its signature alone; whether its call may
  * do what it asks for is decided by the application as for any other request.
  */
-final class BranchFilter implements Filter {
+record BranchFilter(IncomingBranches branches, int responseBytesMax) implements Filter {
 
     /** The request attribute with a {@link Runnable} that makes the response writable again after a forward, if the server needs that. */
     static final String RESUME_RESPONSE = "io.distlock.txn.resumeResponse";
@@ -41,14 +41,6 @@ final class BranchFilter implements Filter {
     private static final String HANDLED_EXCEPTION = "org.springframework.web.servlet.DispatcherServlet.EXCEPTION";
 
     private static final String MAPPING_PATTERN = "org.springframework.web.servlet.HandlerMapping.bestMatchingPattern";
-
-    private final IncomingBranches branches;
-    private final int responseBytesMax;
-
-    BranchFilter(IncomingBranches branches, int responseBytesMax) {
-        this.branches = branches;
-        this.responseBytesMax = responseBytesMax;
-    }
 
     @Override
     public void doFilter(ServletRequest servletRequest, ServletResponse servletResponse, FilterChain chain)
