@@ -17,39 +17,15 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** Puts engines together from their stores, the customizers and the listeners of the application. Thread-safe. */
-final class LockEngineAssembly {
+record LockEngineAssembly(
+        LockStores stores,
+        String process,
+        DistlockProperties properties,
+        ObjectProvider<LockEngineCustomizer> customizers,
+        ObjectProvider<LockListener> listeners,
+        Problems problems) {
 
     private static final Logger log = LoggerFactory.getLogger(LockEngineAssembly.class);
-
-    private final LockStores stores;
-    private final String process;
-    private final DistlockProperties properties;
-    private final ObjectProvider<LockEngineCustomizer> customizers;
-    private final Problems problems;
-    private final ObjectProvider<LockListener> listeners;
-
-    LockEngineAssembly(
-            LockStores stores,
-            String process,
-            DistlockProperties properties,
-            ObjectProvider<LockEngineCustomizer> customizers,
-            ObjectProvider<LockListener> listeners,
-            Problems problems) {
-        this.problems = problems;
-        this.stores = stores;
-        this.process = process;
-        this.properties = properties;
-        this.customizers = customizers;
-        this.listeners = listeners;
-    }
-
-    LockStores stores() {
-        return stores;
-    }
-
-    String process() {
-        return process;
-    }
 
     RunningEngine start(String name) {
         LockStoreFactory.Created created = stores.create(name);

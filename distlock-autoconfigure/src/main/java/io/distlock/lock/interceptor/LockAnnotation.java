@@ -26,17 +26,13 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.StringValueResolver;
 
-/** Determines when a {@link DistributedLock} has no effect. Thread-safe. */
-final class LockAnnotation implements ProxiedAnnotation {
-
-    private final Function<Class<?>, List<LockOperation>> operations;
-    private final StringValueResolver placeholders;
-
-    /** @param operations returns the operations of the annotated methods of a class */
-    LockAnnotation(Function<Class<?>, List<LockOperation>> operations, StringValueResolver placeholders) {
-        this.operations = operations;
-        this.placeholders = placeholders;
-    }
+/**
+ * Determines when a {@link DistributedLock} has no effect. Thread-safe.
+ *
+ * @param operations returns the operations of the annotated methods of a class
+ */
+record LockAnnotation(Function<Class<?>, List<LockOperation>> operations, StringValueResolver placeholders)
+        implements ProxiedAnnotation {
 
     @Override
     public Class<? extends Annotation> type() {

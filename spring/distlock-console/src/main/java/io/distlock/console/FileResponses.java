@@ -10,16 +10,10 @@ import org.springframework.util.MimeType;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 
 /** Sends a file as a resource, or as bytes if the application has removed Spring MVC's converter for resources. Thread-safe. */
-final class FileResponses {
+record FileResponses(BeanFactory beans) {
 
     private static final boolean HAS_MVC = ClassUtils.isPresent(
             "org.springframework.web.servlet.DispatcherServlet", FileResponses.class.getClassLoader());
-
-    private final BeanFactory beans;
-
-    FileResponses(BeanFactory beans) {
-        this.beans = beans;
-    }
 
     WebEndpointResponse<Object> create(String text, MimeType type) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

@@ -20,17 +20,9 @@ import org.springframework.util.StringUtils;
  * default configuration, but stays open for one second unless the application has chosen an open time. The library's 60 seconds would
  * prolong every short outage. An existing breaker is used as it is. Thread-safe.
  */
-public final class CircuitBreakers {
+public record CircuitBreakers(CircuitBreakerRegistry registry, Environment environment) {
 
     private static final Duration OPEN_TIME = Duration.ofSeconds(1);
-
-    private final CircuitBreakerRegistry registry;
-    private final Environment environment;
-
-    public CircuitBreakers(CircuitBreakerRegistry registry, Environment environment) {
-        this.registry = registry;
-        this.environment = environment;
-    }
 
     /** Returns the registry's breaker of that name, and creates it if necessary. Only the creation reads properties. */
     public CircuitBreaker get(String name) {

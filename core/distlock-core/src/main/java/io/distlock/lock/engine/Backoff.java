@@ -8,16 +8,10 @@ import java.util.random.RandomGenerator;
  * 2015), so that a caller neither meets the same rival again nor spends its attempts within one commit of another. Thread-safe
  * if the generator is.
  */
-public final class Backoff {
+public record Backoff(RandomGenerator random) {
 
     private static final long BOUND_MAX_NANOS = Duration.ofSeconds(2).toNanos();
     private static final int DOUBLINGS_MAX = 16;
-
-    private final RandomGenerator random;
-
-    public Backoff(RandomGenerator random) {
-        this.random = random;
-    }
 
     /**
      * The next pause.

@@ -11,15 +11,9 @@ import org.slf4j.LoggerFactory;
  * Logs what a listener throws, because an exception of a meter would end the renewal of all leases, or keep a lock from the call that has
  * it. Thread-safe.
  */
-final class GuardedListener implements LockListener {
+record GuardedListener(LockListener listener) implements LockListener {
 
     private static final Logger logger = LoggerFactory.getLogger(GuardedListener.class);
-
-    private final LockListener listener;
-
-    GuardedListener(LockListener listener) {
-        this.listener = listener;
-    }
 
     @Override
     public void onAcquired(LockHandle handle, boolean handOver) {

@@ -6,16 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes rows in H2, which runs in the process of a test. Unlike the writers for database servers, it uses a transaction. */
-final class H2RowWriter implements RowWriter {
+record H2RowWriter(String now) implements RowWriter {
 
     private static final String INTO =
             " INTO distlock_lock (" + LockTable.eachColumn("%s") + ") VALUES (" + LockTable.eachColumn("?") + ")";
-
-    private final String now;
-
-    H2RowWriter(String now) {
-        this.now = now;
-    }
 
     @Override
     public boolean write(Session session, Write write) throws SQLException {

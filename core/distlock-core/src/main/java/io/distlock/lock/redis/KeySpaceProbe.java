@@ -13,16 +13,10 @@ import java.util.stream.IntStream;
  * shard of its first key, where a batch would grant locks that are held on other shards. The probe therefore writes keys with one script,
  * and checks that separate commands find them. Thread-safe.
  */
-final class KeySpaceProbe {
+record KeySpaceProbe(KeySpace keySpace) {
 
     /** With two shards, the chance that all keys share one is 2^-31. */
     private static final int KEYS = 32;
-
-    private final KeySpace keySpace;
-
-    KeySpaceProbe(KeySpace keySpace) {
-        this.keySpace = keySpace;
-    }
 
     /**
      * Completes after one round trip with whether all keys are on one server.

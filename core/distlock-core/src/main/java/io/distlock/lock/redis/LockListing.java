@@ -18,21 +18,11 @@ import java.util.concurrent.CompletionStage;
  * Lists locks with SCAN, one master after the other. A page reads a bounded part of the keys, so it may be short or empty
  * and still not be the last. Thread-safe.
  */
-final class LockListing {
+record LockListing(RedisConnections connections, KeySpace keySpace, LockScripts scripts) {
 
     private static final int ROUNDS_MAX = 20;
     private static final int KEYS_PER_ROUND_MIN = 100;
     private static final int KEYS_PER_SPARSE_ROUND = 1000;
-
-    private final RedisConnections connections;
-    private final KeySpace keySpace;
-    private final LockScripts scripts;
-
-    LockListing(RedisConnections connections, KeySpace keySpace, LockScripts scripts) {
-        this.connections = connections;
-        this.keySpace = keySpace;
-        this.scripts = scripts;
-    }
 
     CompletionStage<LockPage> page(RedisCalls.Call<?> call, Optional<ListCursor> cursor, int limit) {
         return connections.masters().thenCompose(masters -> {

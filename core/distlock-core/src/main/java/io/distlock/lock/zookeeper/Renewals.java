@@ -16,20 +16,10 @@ import org.jspecify.annotations.Nullable;
  * that is cut off from the leader answers reads of a session that the leader has ended, for as long as it has not noticed.
  * Thread-safe.
  */
-final class Renewals {
+record Renewals(LockNodes nodes, SignsOfLife signs, LongSupplier nanoTime) {
 
     /** After the first answer nodes are missing only if they went while it was on its way. */
     private static final int ROUNDS_MAX = 5;
-
-    private final LockNodes nodes;
-    private final SignsOfLife signs;
-    private final LongSupplier nanoTime;
-
-    Renewals(LockNodes nodes, SignsOfLife signs, LongSupplier nanoTime) {
-        this.nodes = nodes;
-        this.signs = signs;
-        this.nanoTime = nanoTime;
-    }
 
     CompletionStage<List<RenewalResult>> run(Session session, List<Renewal> batch) {
         List<Held> held = batch.stream().map(renewal -> find(session, renewal)).toList();

@@ -8,17 +8,11 @@ import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Writes forced releases to the log and publishes them as audit events, of type {@code DISTLOCK_FORCED_RELEASE}. */
-final class ForcedReleaseAudit {
+record ForcedReleaseAudit(ApplicationEventPublisher publisher) {
 
     static final String TYPE = "DISTLOCK_FORCED_RELEASE";
 
     private static final Logger log = LoggerFactory.getLogger(ForcedReleaseAudit.class);
-
-    private final ApplicationEventPublisher publisher;
-
-    ForcedReleaseAudit(ApplicationEventPublisher publisher) {
-        this.publisher = publisher;
-    }
 
     void record(String user, ForcedRelease release) {
         log.warn(

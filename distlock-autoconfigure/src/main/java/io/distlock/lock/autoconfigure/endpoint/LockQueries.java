@@ -29,30 +29,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 
-/** Looks locks up for operators. Thread-safe. */
-final class LockQueries {
+/**
+ * Looks locks up for operators. Thread-safe.
+ *
+ * @param readOnly what a release by force needs; null where it is allowed
+ */
+record LockQueries(
+        LockEngines engines,
+        DistlockProperties properties,
+        GrantHistory history,
+        ProcessRoles roles,
+        @Nullable String readOnly) {
 
     private static final int ANSWER_SECONDS_MAX = 10;
-
-    private final LockEngines engines;
-    private final DistlockProperties properties;
-    private final GrantHistory history;
-    private final ProcessRoles roles;
-    private final @Nullable String readOnly;
-
-    /** @param readOnly what a release by force needs; null where it is allowed */
-    LockQueries(
-            LockEngines engines,
-            DistlockProperties properties,
-            GrantHistory history,
-            ProcessRoles roles,
-            @Nullable String readOnly) {
-        this.engines = engines;
-        this.properties = properties;
-        this.history = history;
-        this.roles = roles;
-        this.readOnly = readOnly;
-    }
 
     /** Lists what this process holds and waits for. The report is partial if there are more locks than the limit. */
     LockReport local(Optional<String> store, int limit, LockFilter filter) {

@@ -14,18 +14,10 @@ import java.util.function.Predicate;
  * Follows the cursor of a store's listing, because a page can be empty without being the last: Redis also scans unrelated keys. Pages are
  * read one at a time, and their number and total time are limited to bound the load of one request. Immutable.
  */
-final class LockScan {
+record LockScan(BiFunction<Optional<String>, Integer, LockPage> listing, LongSupplier nanoTime) {
 
     static final int PAGES_MAX = 32;
     static final Duration TIME_MAX = Duration.ofSeconds(2);
-
-    private final BiFunction<Optional<String>, Integer, LockPage> listing;
-    private final LongSupplier nanoTime;
-
-    LockScan(BiFunction<Optional<String>, Integer, LockPage> listing, LongSupplier nanoTime) {
-        this.listing = listing;
-        this.nanoTime = nanoTime;
-    }
 
     /** Returns up to roughly {@code limit} matching locks, with a cursor unless the listing has ended. */
     LockPage find(Optional<String> from, int limit, Predicate<LockRecord> filter) {

@@ -17,27 +17,20 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.util.ClassUtils;
 
-/** The scheduled methods of this process that run under a lock of ours. Thread-safe. */
-final class ScheduledJobs {
+/**
+ * The scheduled methods of this process that run under a lock of ours. Thread-safe.
+ *
+ * @param hasLocksOfShedLock whether the locks of ShedLock are ours
+ */
+record ScheduledJobs(
+        ObjectProvider<ScheduledTaskHolder> schedules,
+        UnaryOperator<String> placeholders,
+        BooleanSupplier hasLocksOfShedLock) {
 
     /** By its name, as it is in a module of ShedLock that an application may lack. */
     private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
 
     private static final String SHEDLOCK = "shedlock";
-
-    private final ObjectProvider<ScheduledTaskHolder> schedules;
-    private final UnaryOperator<String> placeholders;
-    private final BooleanSupplier hasLocksOfShedLock;
-
-    /** @param hasLocksOfShedLock whether the locks of ShedLock are ours */
-    ScheduledJobs(
-            ObjectProvider<ScheduledTaskHolder> schedules,
-            UnaryOperator<String> placeholders,
-            BooleanSupplier hasLocksOfShedLock) {
-        this.schedules = schedules;
-        this.placeholders = placeholders;
-        this.hasLocksOfShedLock = hasLocksOfShedLock;
-    }
 
     /**
      * One method.

@@ -14,16 +14,10 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
  * Presents times in health details. A time stays an {@link Instant}, unless Spring MVC writes JSON with a Gson that has no adapter for it.
  * It then becomes ISO text. Thread-safe.
  */
-final class HealthTimes {
+record HealthTimes(BeanFactory beans) {
 
     private static final boolean HAS_GSON_AND_MVC =
             isPresent("com.google.gson.Gson") && isPresent("org.springframework.web.servlet.DispatcherServlet");
-
-    private final BeanFactory beans;
-
-    HealthTimes(BeanFactory beans) {
-        this.beans = beans;
-    }
 
     Object toDetail(Instant time) {
         return HAS_GSON_AND_MVC && Mvc.needsText(beans) ? time.toString() : time;

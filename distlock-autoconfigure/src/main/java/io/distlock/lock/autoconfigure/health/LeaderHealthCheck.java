@@ -7,13 +7,7 @@ import io.distlock.spring.health.HealthReport;
 import java.util.Map;
 
 /** Shows who leads; always up, as a process that does not lead is as well as one that does. */
-final class LeaderHealthCheck implements HealthCheck {
-
-    private final LeaderElectors electors;
-
-    LeaderHealthCheck(LeaderElectors electors) {
-        this.electors = electors;
-    }
+record LeaderHealthCheck(LeaderElectors electors) implements HealthCheck {
 
     @Override
     public void run(HealthReport report) {

@@ -11,23 +11,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
-/** Pings one store, and reports the locks that this process holds in it. */
-final class LockStoreHealthCheck implements HealthCheck {
+/**
+ * Pings one store, and reports the locks that this process holds in it.
+ *
+ * @param engines supplies the store's engine, starting it if necessary
+ */
+record LockStoreHealthCheck(String store, Supplier<LockEngine> engines, RenewalLog renewals, HealthTimes times)
+        implements HealthCheck {
 
     private static final int ANSWER_SECONDS_MAX = 5;
-
-    private final String store;
-    private final Supplier<LockEngine> engines;
-    private final RenewalLog renewals;
-    private final HealthTimes times;
-
-    /** @param engines supplies the store's engine, starting it if necessary */
-    LockStoreHealthCheck(String store, Supplier<LockEngine> engines, RenewalLog renewals, HealthTimes times) {
-        this.store = store;
-        this.engines = engines;
-        this.renewals = renewals;
-        this.times = times;
-    }
 
     @Override
     public String failureMessage() {

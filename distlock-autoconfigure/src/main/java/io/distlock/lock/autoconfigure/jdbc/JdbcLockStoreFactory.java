@@ -5,18 +5,10 @@ import io.distlock.lock.jdbc.JdbcLockStore;
 import io.distlock.lock.jdbc.JdbcLockStoreOptions;
 
 /** Makes stores in a database of the application. */
-final class JdbcLockStoreFactory implements LockStoreFactory {
+record JdbcLockStoreFactory(JdbcLockStoreOptions options, LockDataSources dataSources) implements LockStoreFactory {
 
     /** Is in the jar of the starter for locks in a database. */
     static final String STARTER = "META-INF/distlock/jdbc-starter";
-
-    private final JdbcLockStoreOptions options;
-    private final LockDataSources dataSources;
-
-    JdbcLockStoreFactory(JdbcLockStoreOptions options, LockDataSources dataSources) {
-        this.options = options;
-        this.dataSources = dataSources;
-    }
 
     @Override
     public String type() {

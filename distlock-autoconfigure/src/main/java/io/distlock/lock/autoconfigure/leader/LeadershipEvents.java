@@ -5,15 +5,7 @@ import io.distlock.lock.leader.LeadershipListener;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Publishes the terms of one elector as application events. Thread-safe. */
-final class LeadershipEvents implements LeadershipListener {
-
-    private final String elector;
-    private final ApplicationEventPublisher publisher;
-
-    LeadershipEvents(String elector, ApplicationEventPublisher publisher) {
-        this.elector = elector;
-        this.publisher = publisher;
-    }
+record LeadershipEvents(String elector, ApplicationEventPublisher publisher) implements LeadershipListener {
 
     @Override
     public void onStarted(LockHandle term) {

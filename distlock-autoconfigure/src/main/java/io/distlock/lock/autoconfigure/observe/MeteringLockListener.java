@@ -13,17 +13,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Meters the events of one engine. Thread-safe. */
-final class MeteringLockListener implements LockListener {
-
-    private final String store;
-    private final MeterRegistry registry;
-    private final NameTags names;
-
-    MeteringLockListener(String store, MeterRegistry registry, NameTags names) {
-        this.store = store;
-        this.registry = registry;
-        this.names = names;
-    }
+record MeteringLockListener(String store, MeterRegistry registry, NameTags names) implements LockListener {
 
     @Override
     public void onReleased(LockHandle handle, Duration held) {

@@ -10,17 +10,8 @@ import io.distlock.lock.quorum.QuorumLockStoreOptions;
 import io.distlock.spring.BeanChoice;
 
 /** Makes stores on the register of the application. Only used where they are asked for by name. Thread-safe. */
-final class QuorumLockStoreFactory implements LockStoreFactory {
-
-    private final QuorumLockStoreOptions options;
-    private final BeanChoice<Register> registers;
-    private final Problems problems;
-
-    QuorumLockStoreFactory(QuorumLockStoreOptions options, BeanChoice<Register> registers, Problems problems) {
-        this.options = options;
-        this.registers = registers;
-        this.problems = problems;
-    }
+record QuorumLockStoreFactory(QuorumLockStoreOptions options, BeanChoice<Register> registers, Problems problems)
+        implements LockStoreFactory {
 
     @Override
     public String type() {

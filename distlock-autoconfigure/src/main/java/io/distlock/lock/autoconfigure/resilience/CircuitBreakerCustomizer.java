@@ -10,13 +10,7 @@ import java.util.Optional;
 import org.springframework.core.Ordered;
 
 /** Puts a breaker around the store, and ends the retries of callers while it is open. Last, so that it wraps other retries. */
-final class CircuitBreakerCustomizer implements LockEngineCustomizer, Ordered {
-
-    private final CircuitBreakers breakers;
-
-    CircuitBreakerCustomizer(CircuitBreakers breakers) {
-        this.breakers = breakers;
-    }
+record CircuitBreakerCustomizer(CircuitBreakers breakers) implements LockEngineCustomizer, Ordered {
 
     @Override
     public LockStore store(String name, LockStore store) {

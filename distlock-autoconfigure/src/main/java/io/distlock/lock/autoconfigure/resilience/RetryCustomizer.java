@@ -13,13 +13,7 @@ import java.util.Optional;
  * Takes attempts, intervals and retried exceptions of an engine from the retry {@code distlock-<store>}. The engine does the
  * waiting, within the wait time of its callers.
  */
-final class RetryCustomizer implements LockEngineCustomizer {
-
-    private final RetryRegistry registry;
-
-    RetryCustomizer(RetryRegistry registry) {
-        this.registry = registry;
-    }
+record RetryCustomizer(RetryRegistry registry) implements LockEngineCustomizer {
 
     @Override
     public LockEngineOptions options(String name, LockEngineOptions options) {

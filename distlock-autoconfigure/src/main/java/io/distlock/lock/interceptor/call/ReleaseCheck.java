@@ -11,7 +11,7 @@ import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 
 /** Warns of a lock that ends earlier than its caller probably expects. Thread-safe. */
-final class ReleaseCheck {
+record ReleaseCheck(Supplier<Problems> problems) {
 
     private static final ClassValue<Boolean> IS_LAZY = new ClassValue<>() {
         @Override
@@ -20,12 +20,6 @@ final class ReleaseCheck {
             return ReturnKind.isLazy(type) && !BaseStream.class.isAssignableFrom(type);
         }
     };
-
-    private final Supplier<Problems> problems;
-
-    ReleaseCheck(Supplier<Problems> problems) {
-        this.problems = problems;
-    }
 
     void released(String name, @Nullable Object result) {
         if (result != null && isUnfinished(result)) {

@@ -16,18 +16,10 @@ import org.springframework.core.task.TaskDecorator;
  * must not run there. There are as many threads as there is such work, which may wait for each other; idle ones end by themselves.
  * Thread-safe.
  */
-public final class WorkThreads {
+public record WorkThreads(Executor executor, TaskDecorator context) {
 
     private static final Log logger = LogFactory.getLog(WorkThreads.class);
     private static final int IDLE_SECONDS_MAX = 10;
-
-    private final Executor executor;
-    private final TaskDecorator context;
-
-    public WorkThreads(Executor executor, TaskDecorator context) {
-        this.executor = executor;
-        this.context = context;
-    }
 
     /** @param context takes what belongs to the calling thread along */
     public static WorkThreads create(TaskDecorator context) {

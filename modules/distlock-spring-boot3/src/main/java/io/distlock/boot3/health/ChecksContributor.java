@@ -9,13 +9,7 @@ import org.springframework.boot.actuate.health.HealthContributor;
 import org.springframework.boot.actuate.health.NamedContributor;
 
 /** Presents {@link HealthChecks} as a composite health contributor. */
-final class ChecksContributor implements CompositeHealthContributor {
-
-    private final HealthChecks checks;
-
-    ChecksContributor(HealthChecks checks) {
-        this.checks = checks;
-    }
+record ChecksContributor(HealthChecks checks) implements CompositeHealthContributor {
 
     @Override
     public @Nullable HealthContributor getContributor(String name) {

@@ -6,13 +6,7 @@ import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.HealthContributor;
 
 /** Presents {@link HealthChecks} as a composite health contributor. */
-public final class ChecksContributor implements CompositeHealthContributor {
-
-    private final HealthChecks checks;
-
-    public ChecksContributor(HealthChecks checks) {
-        this.checks = checks;
-    }
+public record ChecksContributor(HealthChecks checks) implements CompositeHealthContributor {
 
     @Override
     public @Nullable HealthContributor getContributor(String name) {

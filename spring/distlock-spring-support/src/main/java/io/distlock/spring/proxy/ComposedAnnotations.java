@@ -19,10 +19,7 @@ import org.springframework.util.ClassUtils;
  * Reports annotations and attributes that are ignored because only the nearest annotation applies. An annotation that a subtype replaces is
  * not reported. Thread-safe.
  */
-public final class ComposedAnnotations<A extends Annotation> {
-
-    private final Class<A> annotation;
-    private final Findings findings;
+public record ComposedAnnotations<A extends Annotation>(Class<A> annotation, Findings findings) {
 
     /** An annotation that applies, and one that it hides without overriding it. */
     public record Conflict<A extends Annotation>(MergedAnnotation<A> used, MergedAnnotation<A> ignored) {
@@ -40,11 +37,6 @@ public final class ComposedAnnotations<A extends Annotation> {
             return "@" + found.getRoot().getType().getSimpleName()
                     + (isOnOneElement() ? "" : " of " + declaringClass(found).getName());
         }
-    }
-
-    public ComposedAnnotations(Class<A> annotation, Findings findings) {
-        this.annotation = annotation;
-        this.findings = findings;
     }
 
     public List<Conflict<A>> conflicts(AnnotatedElement element) {

@@ -8,17 +8,11 @@ import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
 
 /** Writes changes of the group to the log and publishes them as audit events, of type {@code DISTLOCK_CONSENSUS_CHANGE}. */
-final class GroupChangeAudit {
+record GroupChangeAudit(ApplicationEventPublisher publisher) {
 
     static final String TYPE = "DISTLOCK_CONSENSUS_CHANGE";
 
     private static final Logger log = LoggerFactory.getLogger(GroupChangeAudit.class);
-
-    private final ApplicationEventPublisher publisher;
-
-    GroupChangeAudit(ApplicationEventPublisher publisher) {
-        this.publisher = publisher;
-    }
 
     void record(String user, String group, GroupChange change) {
         log.warn(
