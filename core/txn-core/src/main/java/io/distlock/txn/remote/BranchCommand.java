@@ -31,16 +31,6 @@ record BranchCommand(
         }
     }
 
-    /** Result of {@link #read}. */
-    sealed interface Read {
-
-        /** To be carried out. */
-        record Accepted(BranchCommand command) implements Read {}
-
-        /** Not to be carried out. */
-        record Refused(Refusal refusal) implements Read {}
-    }
-
     private static final String BASE = "/txn/branches/";
     private static final int PATH_LENGTH_MAX = 128;
     private static final Pattern PATH =
@@ -88,40 +78,42 @@ record BranchCommand(
      *
      * @param path without query, as it was sent
      */
-    static Read read(
+    static Verified<BranchCommand> read(
             RemoteKeys keys, RemoteOptions options, Instant now, String method, String path, List<String> values) {
         if (path.length() > PATH_LENGTH_MAX) {
-            return new Read.Refused(Refusal.of(Reason.TOO_LONG, "path", path.length(), PATH_LENGTH_MAX));
+            return Verified.refused(Reason.TOO_LONG, "path", path.length(), PATH_LENGTH_MAX);
         }
         Matcher parts = PATH.matcher(path);
         Optional<Kind> kind = parts.matches() ? kind(method, parts.group("end")) : Optional.empty();
         if (kind.isEmpty()) {
-            return new Read.Refused(Refusal.of(Reason.UNKNOWN_COMMAND));
+            return Verified.refused(Reason.UNKNOWN_COMMAND);
         }
-        SignedHeader.Read read = SignedHeader.COMMAND.read(keys, values, beside(method, path));
-        if (read instanceof SignedHeader.Read.Refused refused) {
-            return new Read.Refused(refused.refusal());
-        }
-        Matcher fields = ((SignedHeader.Read.Verified) read).fields();
+        return SignedHeader.COMMAND
+                .read(keys, values, beside(method, path))
+                .then(fields -> read(kind.get(), parts, fields, options, now));
+    }
+
+    private static Verified<BranchCommand> read(
+            Kind kind, Matcher parts, Matcher fields, RemoteOptions options, Instant now) {
         BranchCommand command;
         try {
             command = new BranchCommand(
-                    kind.get(),
+                    kind,
                     TransactionId.parse(parts.group("tx")),
                     BranchNumber.require(parts.group("br")),
                     fields.group("to"),
                     Instant.ofEpochMilli(Long.parseLong(fields.group("at"))),
                     fields.group("n"));
         } catch (IllegalArgumentException notAnId) {
-            return new Read.Refused(Refusal.of(Reason.UNKNOWN_COMMAND));
+            return Verified.refused(Reason.UNKNOWN_COMMAND);
         }
         if (!command.audience().equalsIgnoreCase(options.service())) {
-            return new Read.Refused(Refusal.of(Reason.OTHER_AUDIENCE, command.audience()));
+            return Verified.refused(Reason.OTHER_AUDIENCE, command.audience());
         }
         return Freshness.of(options)
                 .refusal(command.issuedAt(), now)
-                .<Read>map(Read.Refused::new)
-                .orElseGet(() -> new Read.Accepted(command));
+                .<Verified<BranchCommand>>map(Verified.Refused::new)
+                .orElseGet(() -> new Verified.Accepted<>(command));
     }
 
     private static Optional<Kind> kind(String method, @Nullable String end) {

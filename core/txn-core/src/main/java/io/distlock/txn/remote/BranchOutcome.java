@@ -3,6 +3,7 @@ package io.distlock.txn.remote;
 import io.distlock.txn.HeuristicOutcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 
 /** What a service says of its branch, after an order or when it is asked. Signed, so that no gateway's answer passes for it. */
 enum BranchOutcome {
@@ -51,12 +52,12 @@ enum BranchOutcome {
 
     /** Empty unless it is the answer to the command of that nonce. */
     static Optional<BranchOutcome> read(RemoteKeys keys, List<String> values, String nonce) {
-        if (!(SignedHeader.OUTCOME.read(keys, values, "") instanceof SignedHeader.Read.Verified verified)
-                || !verified.fields().group("n").equals(nonce)) {
+        if (!(SignedHeader.OUTCOME.read(keys, values, "") instanceof Verified.Accepted<Matcher> verified)
+                || !verified.value().group("n").equals(nonce)) {
             return Optional.empty();
         }
         for (BranchOutcome outcome : values()) {
-            if (outcome.text.equals(verified.fields().group("o"))) {
+            if (outcome.text.equals(verified.value().group("o"))) {
                 return Optional.of(outcome);
             }
         }

@@ -17,16 +17,6 @@ import java.util.stream.Collectors;
  */
 record CallAnswer(String nonce, List<VotedBranch> votes) {
 
-    /** Result of {@link #read}. */
-    sealed interface Read {
-
-        /** The answer to the call. */
-        record Accepted(CallAnswer answer) implements Read {}
-
-        /** Not a valid answer. */
-        record Refused(Refusal refusal) implements Read {}
-    }
-
     CallAnswer {
         votes = List.copyOf(votes);
     }
@@ -41,14 +31,13 @@ record CallAnswer(String nonce, List<VotedBranch> votes) {
     }
 
     /** Reads the answer to a call; it must be one of the called service, and name only branches below that of the call. */
-    static Read read(RemoteKeys keys, List<String> values, CallContext call) {
-        SignedHeader.Read read = SignedHeader.ANSWER.read(keys, values, "");
-        if (read instanceof SignedHeader.Read.Refused refused) {
-            return new Read.Refused(refused.refusal());
-        }
-        Matcher fields = ((SignedHeader.Read.Verified) read).fields();
+    static Verified<CallAnswer> read(RemoteKeys keys, List<String> values, CallContext call) {
+        return SignedHeader.ANSWER.read(keys, values, "").then(fields -> read(fields, call));
+    }
+
+    private static Verified<CallAnswer> read(Matcher fields, CallContext call) {
         if (!fields.group("n").equals(call.nonce())) {
-            return new Read.Refused(Refusal.of(Reason.OTHER_CALL));
+            return Verified.refused(Reason.OTHER_CALL);
         }
         try {
             List<VotedBranch> votes = new ArrayList<>();
@@ -56,10 +45,10 @@ record CallAnswer(String nonce, List<VotedBranch> votes) {
                 votes.add(voted(call.transaction(), branch));
             }
             return isOf(call, votes)
-                    ? new Read.Accepted(new CallAnswer(call.nonce(), votes))
-                    : new Read.Refused(Refusal.of(Reason.OTHER_CALL));
+                    ? new Verified.Accepted<>(new CallAnswer(call.nonce(), votes))
+                    : Verified.refused(Reason.OTHER_CALL);
         } catch (IllegalArgumentException notABranch) {
-            return new Read.Refused(Refusal.of(Reason.MALFORMED, SignedHeader.ANSWER.header));
+            return Verified.refused(Reason.MALFORMED, SignedHeader.ANSWER.header);
         }
     }
 

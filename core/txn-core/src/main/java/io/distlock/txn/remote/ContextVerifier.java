@@ -14,16 +14,6 @@ import java.util.regex.Matcher;
  */
 final class ContextVerifier {
 
-    /** Result of {@link #verify}. */
-    sealed interface Verification {
-
-        /** The call is valid. Its {@code remaining} time counts from now. */
-        record Accepted(CallContext context) implements Verification {}
-
-        /** The call must not be worked on. */
-        record Refused(Refusal refusal) implements Verification {}
-    }
-
     private static final Duration REMAINING_MAX = Duration.ofDays(1);
 
     private final RemoteRuntime runtime;
@@ -38,47 +28,36 @@ final class ContextVerifier {
         this.seen = new ReplayWindow(freshness.window(), options.rememberedMax());
     }
 
-    Verification verify(List<String> values) {
-        Verification inspected = inspect(values);
-        if (!(inspected instanceof Verification.Accepted accepted)) {
-            return inspected;
-        }
-        CallContext context = accepted.context();
-        return switch (seen.add(context.nonce(), runtime.nanoTime().getAsLong())) {
-            case SEEN -> new Verification.Refused(Refusal.of(Reason.REPLAYED, context.transaction(), context.branch()));
-            case FULL -> new Verification.Refused(Refusal.of(Reason.OVERLOADED, options.rememberedMax()));
-            case FIRST -> accepted;
-        };
+    Verified<CallContext> verify(List<String> values) {
+        return inspect(values).then(context -> switch (seen.add(
+                context.nonce(), runtime.nanoTime().getAsLong())) {
+            case SEEN -> Verified.refused(Reason.REPLAYED, context.transaction(), context.branch());
+            case FULL -> Verified.refused(Reason.OVERLOADED, options.rememberedMax());
+            case FIRST -> new Verified.Accepted<>(context);
+        });
     }
 
     /** As {@link #verify}, but neither detects nor records a delivery. */
-    Verification inspect(List<String> values) {
-        SignedHeader.Read read = SignedHeader.CONTEXT.read(runtime.keys(), values, "");
-        if (read instanceof SignedHeader.Read.Refused refused) {
-            return new Verification.Refused(refused.refusal());
-        }
-        Matcher fields = ((SignedHeader.Read.Verified) read).fields();
-        Optional<CallContext> context = context(fields);
-        if (context.isEmpty()) {
-            return new Verification.Refused(Refusal.of(Reason.MALFORMED, SignedHeader.CONTEXT.header));
-        }
-        return inspect(context.get());
+    Verified<CallContext> inspect(List<String> values) {
+        return SignedHeader.CONTEXT.read(runtime.keys(), values, "").then(fields -> context(fields)
+                .map(this::inspect)
+                .orElseGet(() -> Verified.refused(Reason.MALFORMED, SignedHeader.CONTEXT.header)));
     }
 
-    private Verification inspect(CallContext context) {
+    private Verified<CallContext> inspect(CallContext context) {
         if (!context.audience().equalsIgnoreCase(options.service())) {
-            return new Verification.Refused(Refusal.of(Reason.OTHER_AUDIENCE, context.audience()));
+            return Verified.refused(Reason.OTHER_AUDIENCE, context.audience());
         }
         Instant now = runtime.wallClock().instant();
         Optional<Refusal> stale = freshness.refusal(context.issuedAt(), now);
         if (stale.isPresent()) {
-            return new Verification.Refused(stale.get());
+            return new Verified.Refused<>(stale.get());
         }
         Duration left = left(context, now);
         if (left.toMillis() <= 0) {
-            return new Verification.Refused(Refusal.of(Reason.DEADLINE_PASSED, context.transaction()));
+            return Verified.refused(Reason.DEADLINE_PASSED, context.transaction());
         }
-        return new Verification.Accepted(new CallContext(
+        return new Verified.Accepted<>(new CallContext(
                 context.transaction(),
                 context.branch(),
                 context.audience(),

@@ -24,8 +24,8 @@ public final class LaterCalls {
      * @param headers all values of the header {@link RemoteHeaders#CONTEXT}
      */
     public boolean include(List<String> headers) {
-        return contexts.inspect(headers) instanceof ContextVerifier.Verification.Accepted accepted
-                && !accepted.context().isFirst()
-                && !FIRST_BRANCH.matcher(accepted.context().branch()).matches();
+        return contexts.inspect(headers) instanceof Verified.Accepted<CallContext> accepted
+                && !accepted.value().isFirst()
+                && !FIRST_BRANCH.matcher(accepted.value().branch()).matches();
     }
 }

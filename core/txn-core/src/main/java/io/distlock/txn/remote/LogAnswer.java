@@ -65,10 +65,10 @@ record LogAnswer(String log, Kind kind, List<String> branches) {
 
     /** Empty unless this is a well-formed, signed response to that request. */
     static Optional<LogAnswer> read(RemoteKeys keys, List<String> values, String nonce, String request) {
-        if (!(SignedHeader.LOG_ANSWER.read(keys, values, request) instanceof SignedHeader.Read.Verified verified)) {
+        if (!(SignedHeader.LOG_ANSWER.read(keys, values, request) instanceof Verified.Accepted<Matcher> verified)) {
             return Optional.empty();
         }
-        Matcher fields = verified.fields();
+        Matcher fields = verified.value();
         List<String> branches = fields.group("b") == null
                 ? List.of()
                 : List.of(fields.group("b").split("[+]", -1));

@@ -8,7 +8,6 @@ import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.SubordinateTransaction;
-import io.distlock.txn.remote.ContextVerifier.Verification;
 import io.distlock.txn.remote.Refusal.Reason;
 import io.distlock.txn.spi.BranchesBelow;
 import io.distlock.txn.spi.InDoubtBranch;
@@ -118,11 +117,11 @@ public final class RemoteBranches {
      * @param contexts all values of the header {@link RemoteHeaders#CONTEXT}, at least one
      */
     public CompletionStage<JoinResult> join(List<String> contexts) {
-        Verification verification = this.contexts.verify(contexts);
-        if (verification instanceof Verification.Refused refused) {
+        Verified<CallContext> verification = this.contexts.verify(contexts);
+        if (verification instanceof Verified.Refused<CallContext> refused) {
             return CompletableFuture.completedFuture(new JoinResult.Refused(refused.refusal()));
         }
-        CallContext context = ((Verification.Accepted) verification).context();
+        CallContext context = ((Verified.Accepted<CallContext>) verification).value();
         if (!BranchNumber.hasRoomBelow(context.branch())) {
             return CompletableFuture.completedFuture(
                     new JoinResult.Refused(Refusal.of(Reason.TOO_DEEP, context.branch())));
@@ -243,12 +242,12 @@ public final class RemoteBranches {
      * @param commands all values of the header {@link RemoteHeaders#COMMAND}
      */
     public CompletionStage<ServeResult> serve(String method, String path, List<String> commands) {
-        BranchCommand.Read read =
+        Verified<BranchCommand> read =
                 BranchCommand.read(runtime.keys(), options, runtime.wallClock().instant(), method, path, commands);
-        if (read instanceof BranchCommand.Read.Refused refused) {
+        if (read instanceof Verified.Refused<BranchCommand> refused) {
             return CompletableFuture.completedFuture(new ServeResult.Refused(refused.refusal()));
         }
-        BranchCommand command = ((BranchCommand.Read.Accepted) read).command();
+        BranchCommand command = ((Verified.Accepted<BranchCommand>) read).value();
         return orders.carryOut(command).thenApply(outcome -> {
             outcome.contradicting(command.kind()).ifPresent(heuristic -> report(command, heuristic));
             return new ServeResult.Answered(outcome.status, outcome.write(runtime.keys(), command.nonce()));

@@ -86,11 +86,11 @@ public final class ServiceLogServer {
         if (request.isEmpty()) {
             return refused(Refusal.of(Reason.UNKNOWN_COMMAND));
         }
-        SignedHeader.Read read = SignedHeader.COMMAND.read(runtime.keys(), commands, line);
-        if (read instanceof SignedHeader.Read.Refused rejected) {
+        Verified<Matcher> read = SignedHeader.COMMAND.read(runtime.keys(), commands, line);
+        if (read instanceof Verified.Refused<Matcher> rejected) {
             return refused(rejected.refusal());
         }
-        Matcher fields = ((SignedHeader.Read.Verified) read).fields();
+        Matcher fields = ((Verified.Accepted<Matcher>) read).value();
         if (!fields.group("to").equalsIgnoreCase(options.service())) {
             return refused(Refusal.of(Reason.OTHER_AUDIENCE, fields.group("to")));
         }

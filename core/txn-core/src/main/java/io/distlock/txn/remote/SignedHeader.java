@@ -32,16 +32,6 @@ enum SignedHeader {
             "n=(?<n>[\\w-]{22});l=(?<l>[0-9a-f]{16});o=(?<o>[a-z-]{1,16})"
                     + "(?:;b=(?<b>[0-9.]{1,32}@[\\w.:-]{1,64}(?:[+][0-9.]{1,32}@[\\w.:-]{1,64}){0,63}))?");
 
-    /** Result of {@link #read}. */
-    sealed interface Read {
-
-        /** Signed by a known key; the groups of the form. */
-        record Verified(Matcher fields) implements Read {}
-
-        /** Missing, malformed or not signed by a known key. */
-        record Refused(Refusal refusal) implements Read {}
-    }
-
     private static final Pattern VERSION = Pattern.compile("v=([0-9]{1,4});.*", Pattern.DOTALL);
 
     final String header;
@@ -80,33 +70,32 @@ enum SignedHeader {
     }
 
     /** Reads the only value that there must be. */
-    Read read(RemoteKeys keys, List<String> values, String beside) {
+    Verified<Matcher> read(RemoteKeys keys, List<String> values, String beside) {
         if (values.isEmpty()) {
-            return new Read.Refused(Refusal.of(Reason.MISSING, header));
+            return Verified.refused(Reason.MISSING, header);
         }
         if (values.size() > 1) {
-            return new Read.Refused(Refusal.of(Reason.REPEATED, header, values.size()));
+            return Verified.refused(Reason.REPEATED, header, values.size());
         }
         String text = values.get(0);
         if (text.length() > lengthMax) {
-            return new Read.Refused(Refusal.of(Reason.TOO_LONG, header, text.length(), lengthMax));
+            return Verified.refused(Reason.TOO_LONG, header, text.length(), lengthMax);
         }
         if (!text.startsWith("v=1;")) {
             Matcher version = VERSION.matcher(text);
-            return new Read.Refused(
-                    version.matches()
-                            ? Refusal.of(Reason.UNKNOWN_VERSION, header, version.group(1))
-                            : Refusal.of(Reason.MALFORMED, header));
+            return version.matches()
+                    ? Verified.refused(Reason.UNKNOWN_VERSION, header, version.group(1))
+                    : Verified.refused(Reason.MALFORMED, header);
         }
         Matcher fields = form.matcher(text);
         if (!fields.matches()) {
-            return new Read.Refused(Refusal.of(Reason.MALFORMED, header));
+            return Verified.refused(Reason.MALFORMED, header);
         }
         String keyId = fields.group("k");
         if (!keys.verifyWithAny(keyId, signed(fields.group("body"), beside), fields.group("s"))) {
-            return new Read.Refused(Refusal.of(keys.knows(keyId) ? Reason.BAD_SIGNATURE : Reason.UNKNOWN_KEY, keyId));
+            return Verified.refused(keys.knows(keyId) ? Reason.BAD_SIGNATURE : Reason.UNKNOWN_KEY, keyId);
         }
-        return new Read.Verified(fields);
+        return new Verified.Accepted<>(fields);
     }
 
     /** The name of the header is signed too, so that one kind does not pass for another. */

@@ -61,11 +61,11 @@ enum WritesHeader {
 
     Optional<Summary> read(RemoteKeys keys, CallContext call, List<String> values) {
         if (values.isEmpty()
-                || !(SignedHeader.WRITES.read(keys, values, name()) instanceof SignedHeader.Read.Verified verified)
-                || !verified.fields().group("n").equals(call.nonce())) {
+                || !(SignedHeader.WRITES.read(keys, values, name()) instanceof Verified.Accepted<Matcher> verified)
+                || !verified.value().group("n").equals(call.nonce())) {
             return Optional.empty();
         }
-        Matcher fields = verified.fields();
+        Matcher fields = verified.value();
         List<String> entries = fields.group("w").isEmpty()
                 ? List.of()
                 : List.of(fields.group("w").split(",", -1));

@@ -27,7 +27,7 @@ class CallAnswerTests {
     void answerIsReadAsItWasWritten(Vote vote) {
         CallAnswer answer = answer(voted("2.0000001", "inventory", vote));
 
-        assertThat(read(answer)).isEqualTo(new CallAnswer.Read.Accepted(answer));
+        assertThat(read(answer)).isEqualTo(new Verified.Accepted<>(answer));
     }
 
     @Test
@@ -45,7 +45,7 @@ class CallAnswerTests {
         String text = answer.write(Clocks.KEYS);
 
         assertThat(text).hasSizeLessThan(6144);
-        assertThat(CallAnswer.read(Clocks.KEYS, List.of(text), deep)).isEqualTo(new CallAnswer.Read.Accepted(answer));
+        assertThat(CallAnswer.read(Clocks.KEYS, List.of(text), deep)).isEqualTo(new Verified.Accepted<>(answer));
     }
 
     @Test
@@ -54,13 +54,12 @@ class CallAnswerTests {
                 new CallContext(ID, "2", "inventory", Instant.EPOCH, Duration.ofSeconds(30), "EBESExQVFhcYGRobHB0eHw");
         String text = answer(voted("2.0000001", "inventory", Vote.PREPARED)).write(Clocks.KEYS);
 
-        assertThat(CallAnswer.read(Clocks.KEYS, List.of(text), other))
-                .isEqualTo(new CallAnswer.Read.Refused(Refusal.of(Reason.OTHER_CALL)));
+        assertThat(CallAnswer.read(Clocks.KEYS, List.of(text), other)).isEqualTo(Verified.refused(Reason.OTHER_CALL));
     }
 
     @Test
     void answerNamesOnlyBranchesOfTheCall() {
-        CallAnswer.Read refused = new CallAnswer.Read.Refused(Refusal.of(Reason.OTHER_CALL));
+        Verified<CallAnswer> refused = Verified.refused(Reason.OTHER_CALL);
 
         assertThat(read(answer(voted("3.0000001", "inventory", Vote.PREPARED)))).isEqualTo(refused);
         assertThat(read(answer(voted("2", "inventory", Vote.PREPARED)))).isEqualTo(refused);
@@ -78,11 +77,11 @@ class CallAnswerTests {
         String text = answer(voted("2.0000001", "inventory", Vote.ROLLBACK)).write(Clocks.KEYS);
 
         assertThat(CallAnswer.read(Clocks.KEYS, List.of(text.replace("=N", "=P")), CALL))
-                .isEqualTo(new CallAnswer.Read.Refused(Refusal.of(Reason.BAD_SIGNATURE, "2026a")));
+                .isEqualTo(Verified.refused(Reason.BAD_SIGNATURE, "2026a"));
         assertThat(CallAnswer.read(Clocks.KEYS, List.of(text, text), CALL))
-                .isEqualTo(new CallAnswer.Read.Refused(Refusal.of(Reason.REPEATED, "Distlock-Branches", 2)));
+                .isEqualTo(Verified.refused(Reason.REPEATED, "Distlock-Branches", 2));
         assertThat(CallAnswer.read(Clocks.KEYS, List.of(text + "\r\n"), CALL))
-                .isEqualTo(new CallAnswer.Read.Refused(Refusal.of(Reason.MALFORMED, "Distlock-Branches")));
+                .isEqualTo(Verified.refused(Reason.MALFORMED, "Distlock-Branches"));
     }
 
     @Test
@@ -92,7 +91,7 @@ class CallAnswerTests {
         assertThatIllegalArgumentException().isThrownBy(() -> local.write(Clocks.KEYS));
     }
 
-    private static CallAnswer.Read read(CallAnswer answer) {
+    private static Verified<CallAnswer> read(CallAnswer answer) {
         return CallAnswer.read(Clocks.KEYS, List.of(answer.write(Clocks.KEYS)), CALL);
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.distlock.txn.TransactionId;
-import io.distlock.txn.remote.ContextVerifier.Verification;
 import io.distlock.txn.remote.Refusal.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,14 +29,13 @@ class ContextVerifierTests {
         CallContext context = context("inventory");
         String header = context.write(Clocks.KEYS);
 
-        assertThat(verifier.verify(List.of(header))).isEqualTo(new Verification.Accepted(context));
+        assertThat(verifier.verify(List.of(header))).isEqualTo(new Verified.Accepted<>(context));
         assertThat(refusal(header)).isEqualTo(Refusal.of(Reason.REPLAYED, TRANSACTION, "2"));
     }
 
     @Test
     void missingOne() {
-        assertThat(verifier.verify(List.of()))
-                .isEqualTo(new Verification.Refused(Refusal.of(Reason.MISSING, "Distlock-Transaction")));
+        assertThat(verifier.verify(List.of())).isEqualTo(Verified.refused(Reason.MISSING, "Distlock-Transaction"));
     }
 
     @Test
@@ -46,9 +44,9 @@ class ContextVerifierTests {
         String two = header();
 
         assertThat(verifier.verify(List.of(one, two)))
-                .isEqualTo(new Verification.Refused(Refusal.of(Reason.REPEATED, "Distlock-Transaction", 2)));
+                .isEqualTo(Verified.refused(Reason.REPEATED, "Distlock-Transaction", 2));
         assertThat(refusal(one + ", " + two)).extracting(Refusal::reason).isEqualTo(Reason.MALFORMED);
-        assertThat(verifier.verify(List.of(one))).isInstanceOf(Verification.Accepted.class);
+        assertThat(verifier.verify(List.of(one))).isInstanceOf(Verified.Accepted.class);
     }
 
     @Test
@@ -70,9 +68,9 @@ class ContextVerifierTests {
         for (int at = 0; at < header.length(); at++) {
             char other = header.charAt(at) == 'A' ? 'B' : 'A';
             String changed = header.substring(0, at) + other + header.substring(at + 1);
-            assertThat(verifier.verify(List.of(changed))).as(changed).isInstanceOf(Verification.Refused.class);
+            assertThat(verifier.verify(List.of(changed))).as(changed).isInstanceOf(Verified.Refused.class);
         }
-        assertThat(verifier.verify(List.of(header))).isInstanceOf(Verification.Accepted.class);
+        assertThat(verifier.verify(List.of(header))).isInstanceOf(Verified.Accepted.class);
     }
 
     @Test
@@ -143,7 +141,7 @@ class ContextVerifierTests {
     void clockOfTheCallerMayBeAheadALittle() {
         String early = header();
         clocks.wall = clocks.wall.minusSeconds(10);
-        assertThat(verifier.verify(List.of(early))).isInstanceOf(Verification.Accepted.class);
+        assertThat(verifier.verify(List.of(early))).isInstanceOf(Verified.Accepted.class);
 
         String tooEarly = header();
         clocks.wall = clocks.wall.minusSeconds(11);
@@ -167,8 +165,8 @@ class ContextVerifierTests {
 
         assertThat(verifier.verify(List.of(header)))
                 .isInstanceOfSatisfying(
-                        Verification.Accepted.class,
-                        accepted -> assertThat(accepted.context().remaining()).isEqualTo(Duration.ofSeconds(28)));
+                        Verified.Accepted.class, accepted -> assertThat(((CallContext) accepted.value()).remaining())
+                                .isEqualTo(Duration.ofSeconds(28)));
     }
 
     @Test
@@ -178,15 +176,14 @@ class ContextVerifierTests {
         clocks.wall = clocks.wall.plusSeconds(10);
         String header = context(Duration.ofMinutes(10)).write(Clocks.KEYS);
         clocks.wall = clocks.wall.minusSeconds(10);
-        assertThat(verifier.verify(List.of(header))).isInstanceOf(Verification.Accepted.class);
+        assertThat(verifier.verify(List.of(header))).isInstanceOf(Verified.Accepted.class);
 
         clocks.pass(Duration.ofSeconds(80));
-        assertThat(verifier.verify(List.of(header)))
-                .isEqualTo(new Verification.Refused(Refusal.of(Reason.REPLAYED, TRANSACTION, "2")));
+        assertThat(verifier.verify(List.of(header))).isEqualTo(Verified.refused(Reason.REPLAYED, TRANSACTION, "2"));
 
         clocks.pass(Duration.ofMillis(1));
         assertThat(verifier.verify(List.of(header)))
-                .isInstanceOfSatisfying(Verification.Refused.class, refused -> assertThat(refused.refusal())
+                .isInstanceOfSatisfying(Verified.Refused.class, refused -> assertThat(refused.refusal())
                         .extracting(Refusal::reason)
                         .isEqualTo(Reason.EXPIRED));
     }
@@ -196,9 +193,8 @@ class ContextVerifierTests {
         ContextVerifier small = new ContextVerifier(
                 clocks.runtime(Clocks.KEYS, 2), RemoteOptions.of("inventory").withRememberedMax(1));
 
-        assertThat(small.verify(List.of(header()))).isInstanceOf(Verification.Accepted.class);
-        assertThat(small.verify(List.of(header())))
-                .isEqualTo(new Verification.Refused(Refusal.of(Reason.OVERLOADED, 1)));
+        assertThat(small.verify(List.of(header()))).isInstanceOf(Verified.Accepted.class);
+        assertThat(small.verify(List.of(header()))).isEqualTo(Verified.refused(Reason.OVERLOADED, 1));
     }
 
     @Test
@@ -214,7 +210,7 @@ class ContextVerifierTests {
         }
         assertThat(new ContextVerifier(clocks.runtime(newOnly, 2), RemoteOptions.of("inventory"))
                         .verify(List.of(header())))
-                .isEqualTo(new Verification.Refused(Refusal.of(Reason.UNKNOWN_KEY, "2026a")));
+                .isEqualTo(Verified.refused(Reason.UNKNOWN_KEY, "2026a"));
     }
 
     @Test
@@ -308,7 +304,7 @@ class ContextVerifierTests {
     private void assertAccepts(RemoteKeys sender, RemoteKeys receiver) {
         assertThat(new ContextVerifier(clocks.runtime(receiver, 2), RemoteOptions.of("inventory"))
                         .verify(List.of(context("inventory").write(sender))))
-                .isInstanceOf(Verification.Accepted.class);
+                .isInstanceOf(Verified.Accepted.class);
     }
 
     private String header() {
@@ -329,6 +325,6 @@ class ContextVerifierTests {
     }
 
     private Refusal refusal(String header) {
-        return ((Verification.Refused) verifier.verify(List.of(header))).refusal();
+        return ((Verified.Refused<CallContext>) verifier.verify(List.of(header))).refusal();
     }
 }

@@ -50,7 +50,7 @@ class ReleasedWitnessFormatTests {
 
     @Test
     void countsAreRead() {
-        assertThat(CallAnswer.read(Clocks.KEYS, header("vote"), CALL)).isEqualTo(new CallAnswer.Read.Accepted(VOTE));
+        assertThat(CallAnswer.read(Clocks.KEYS, header("vote"), CALL)).isEqualTo(new Verified.Accepted<>(VOTE));
         assertThat(readCommit("commit").count()).contains(2);
         assertThat(readCommit("commit-by-recovery").count()).isEmpty();
     }
@@ -68,9 +68,9 @@ class ReleasedWitnessFormatTests {
 
     private BranchCommand readCommit(String name) {
         String path = commit(Optional.empty()).path();
-        BranchCommand.Read read =
+        Verified<BranchCommand> read =
                 BranchCommand.read(Clocks.KEYS, RemoteOptions.of("stock"), THEN, "POST", path, header(name));
-        return ((BranchCommand.Read.Accepted) read).command();
+        return ((Verified.Accepted<BranchCommand>) read).value();
     }
 
     private static BranchCommand commit(Optional<Integer> count) {

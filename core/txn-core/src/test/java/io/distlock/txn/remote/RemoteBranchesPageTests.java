@@ -65,9 +65,9 @@ class RemoteBranchesPageTests {
 
         assertThat(new ContextVerifier(clocks.runtime(Clocks.KEYS, 1), options)
                         .verify(List.of(vector(RemoteHeaders.CONTEXT))))
-                .isEqualTo(new ContextVerifier.Verification.Accepted(CALL));
+                .isEqualTo(new Verified.Accepted<>(CALL));
         assertThat(CallAnswer.read(Clocks.KEYS, List.of(vector(RemoteHeaders.ANSWER)), CALL))
-                .isEqualTo(new CallAnswer.Read.Accepted(ANSWER));
+                .isEqualTo(new Verified.Accepted<>(ANSWER));
         assertThat(BranchCommand.read(
                         Clocks.KEYS,
                         options,
@@ -75,7 +75,7 @@ class RemoteBranchesPageTests {
                         "POST",
                         COMMIT.path(),
                         List.of(vector(RemoteHeaders.COMMAND))))
-                .isEqualTo(new BranchCommand.Read.Accepted(COMMIT));
+                .isEqualTo(new Verified.Accepted<>(COMMIT));
         assertThat(BranchOutcome.read(Clocks.KEYS, List.of(vector(RemoteHeaders.OUTCOME)), COMMIT.nonce()))
                 .contains(BranchOutcome.COMMITTED);
     }

@@ -385,7 +385,7 @@ class RemoteBranchesTests {
     private static BranchId prepare(RemoteBranches instance, CallContext context) {
         RemoteBranch branch = join(instance, context.write(Clocks.KEYS));
         branch.transaction().enlist("stock");
-        CallAnswer.Read read = CallAnswer.read(Clocks.KEYS, List.of(await(branch.finish())), context);
-        return ((CallAnswer.Read.Accepted) read).answer().votes().get(0).branch();
+        Verified<CallAnswer> read = CallAnswer.read(Clocks.KEYS, List.of(await(branch.finish())), context);
+        return ((Verified.Accepted<CallAnswer>) read).value().votes().get(0).branch();
     }
 }

@@ -60,7 +60,7 @@ class RemoteParticipantTests {
                         order.method(),
                         order.path(),
                         List.of(order.command())))
-                .isInstanceOf(BranchCommand.Read.Accepted.class));
+                .isInstanceOf(Verified.Accepted.class));
     }
 
     @ParameterizedTest
@@ -168,14 +168,14 @@ class RemoteParticipantTests {
         return participant((target, order) -> {
             assertThat(target).isEqualTo("inventory");
             orders.add(order);
-            BranchCommand.Read read = BranchCommand.read(
+            Verified<BranchCommand> read = BranchCommand.read(
                     Clocks.KEYS,
                     RemoteOptions.of("inventory"),
                     clocks.wall,
                     order.method(),
                     order.path(),
                     List.of(order.command()));
-            String nonce = ((BranchCommand.Read.Accepted) read).command().nonce();
+            String nonce = ((Verified.Accepted<BranchCommand>) read).value().nonce();
             return new RemoteCalls.Answer(outcome.status, List.of(outcome.write(Clocks.KEYS, nonce)));
         });
     }

@@ -7,7 +7,6 @@ import io.distlock.simulation.check.RandomText;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.VotedBranch;
-import io.distlock.txn.remote.ContextVerifier.Verification;
 import io.distlock.txn.spi.Vote;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,10 +29,10 @@ class SignedHeaderTests {
             CallContext context = context(random, simulation.random());
             String header = context.write(Clocks.KEYS);
 
-            assertThat(verifier(context).verify(List.of(header))).isEqualTo(new Verification.Accepted(context));
+            assertThat(verifier(context).verify(List.of(header))).isEqualTo(new Verified.Accepted<>(context));
             for (int i = 0; i < 20; i++) {
                 assertThat(verifier(context).verify(List.of(random.damaged(header))))
-                        .isInstanceOf(Verification.Refused.class);
+                        .isInstanceOf(Verified.Refused.class);
             }
         });
     }
@@ -53,10 +52,10 @@ class SignedHeaderTests {
             String header = answer.write(Clocks.KEYS);
 
             assertThat(CallAnswer.read(Clocks.KEYS, List.of(header), context))
-                    .isEqualTo(new CallAnswer.Read.Accepted(answer));
+                    .isEqualTo(new Verified.Accepted<>(answer));
             for (int i = 0; i < 20; i++) {
                 assertThat(CallAnswer.read(Clocks.KEYS, List.of(random.damaged(header)), context))
-                        .isInstanceOf(CallAnswer.Read.Refused.class);
+                        .isInstanceOf(Verified.Refused.class);
             }
         });
     }
@@ -76,17 +75,17 @@ class SignedHeaderTests {
                     context.nonce());
             String header = command.write(Clocks.KEYS);
 
-            assertThat(read(command, command.path(), header)).isEqualTo(new BranchCommand.Read.Accepted(command));
+            assertThat(read(command, command.path(), header)).isEqualTo(new Verified.Accepted<>(command));
             for (int i = 0; i < 20; i++) {
                 assertThat(read(command, command.path(), random.damaged(header)))
-                        .isInstanceOf(BranchCommand.Read.Refused.class);
+                        .isInstanceOf(Verified.Refused.class);
                 assertThat(read(command, random.damaged(command.path()), header))
-                        .isInstanceOf(BranchCommand.Read.Refused.class);
+                        .isInstanceOf(Verified.Refused.class);
             }
         });
     }
 
-    private BranchCommand.Read read(BranchCommand command, String path, String header) {
+    private Verified<BranchCommand> read(BranchCommand command, String path, String header) {
         return BranchCommand.read(
                 Clocks.KEYS,
                 RemoteOptions.of(command.audience()),

@@ -161,11 +161,10 @@ class StoreCheckTests {
     void callerAcceptsOnlyTheCheckThatItAskedFor() {
         String asking = CallContext.markedAsAcceptingStoreCheck(NONCE);
 
-        assertThat(read(asking, check, "payment")).isInstanceOf(CallAnswer.Read.Accepted.class);
-        assertThat(read(NONCE, check, "payment")).isInstanceOf(CallAnswer.Read.Refused.class);
-        assertThat(read(asking, check, "inventory")).isInstanceOf(CallAnswer.Read.Refused.class);
-        assertThat(read(asking, "1.1111111.1.2222222.2.0.1234567", "payment"))
-                .isInstanceOf(CallAnswer.Read.Refused.class);
+        assertThat(read(asking, check, "payment")).isInstanceOf(Verified.Accepted.class);
+        assertThat(read(NONCE, check, "payment")).isInstanceOf(Verified.Refused.class);
+        assertThat(read(asking, check, "inventory")).isInstanceOf(Verified.Refused.class);
+        assertThat(read(asking, "1.1111111.1.2222222.2.0.1234567", "payment")).isInstanceOf(Verified.Refused.class);
     }
 
     @Test
@@ -242,7 +241,7 @@ class StoreCheckTests {
                 instance.carryOut(new BranchCommand(kind, TRANSACTION, branch, "payment", Instant.EPOCH, nonce)));
     }
 
-    private static CallAnswer.Read read(String nonce, String number, String service) {
+    private static Verified<CallAnswer> read(String nonce, String number, String service) {
         CallAnswer answer = new CallAnswer(nonce, List.of(prepared(DELIVERY, "payment"), prepared(number, service)));
         CallContext call = new CallContext(TRANSACTION, CALL, "payment", Instant.EPOCH, Duration.ofSeconds(1), nonce);
         return CallAnswer.read(Clocks.KEYS, List.of(answer.write(Clocks.KEYS)), call);

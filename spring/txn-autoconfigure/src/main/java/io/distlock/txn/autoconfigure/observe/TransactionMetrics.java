@@ -38,45 +38,27 @@ final class TransactionMetrics implements TransactionEngineCustomizer {
     public void started(RunningEngine engine) {
         String log = engine.name();
         engines.put(log, engine);
-        Gauge.builder(
-                        "distlock.transaction.open",
-                        this,
-                        all -> all.of(log, e -> e.engine().openTransactions()))
-                .description("Transactions of this process that have not ended")
-                .tag("log", log)
-                .register(registry);
-        Gauge.builder(
-                        "distlock.transaction.in.doubt",
-                        this,
-                        all -> all.of(log, e -> e.recovery().report().inDoubt().size()))
-                .description("In-doubt branches of this process's participants at the last recovery scan")
-                .tag("log", log)
-                .register(registry);
-        TimeGauge.builder(
-                        "distlock.transaction.in.doubt.age",
-                        this,
-                        TimeUnit.MILLISECONDS,
-                        all -> all.of(
-                                log, e -> e.recovery().report().oldestInDoubt().toMillis()))
-                .description("Age of the oldest in-doubt branch")
-                .tag("log", log)
-                .register(registry);
-        TimeGauge.builder(
-                        "distlock.transaction.unconfirmed.age",
-                        this,
-                        TimeUnit.MILLISECONDS,
-                        all -> all.of(log, TransactionMetrics::oldestUnconfirmedMillis))
-                .description(
-                        "Age of the oldest committed transaction of this process in which the commit of a branch is failing")
-                .tag("log", log)
-                .register(registry);
-        Gauge.builder(
-                        "distlock.transaction.unconfirmed",
-                        this,
-                        all -> all.of(log, e -> e.recovery().unconfirmedDecisions()))
-                .description("Commit decisions that are kept because no instance has confirmed one of their branches")
-                .tag("log", log)
-                .register(registry);
+        gauge(log, "distlock.transaction.open", "Transactions of this process that have not ended", e -> e.engine()
+                .openTransactions());
+        gauge(
+                log,
+                "distlock.transaction.in.doubt",
+                "In-doubt branches of this process's participants at the last recovery scan",
+                e -> e.recovery().report().inDoubt().size());
+        timeGauge(log, "distlock.transaction.in.doubt.age", "Age of the oldest in-doubt branch", e -> e.recovery()
+                .report()
+                .oldestInDoubt()
+                .toMillis());
+        timeGauge(
+                log,
+                "distlock.transaction.unconfirmed.age",
+                "Age of the oldest committed transaction of this process in which the commit of a branch is failing",
+                TransactionMetrics::oldestUnconfirmedMillis);
+        gauge(
+                log,
+                "distlock.transaction.unconfirmed",
+                "Commit decisions that are kept because no instance has confirmed one of their branches",
+                e -> e.recovery().unconfirmedDecisions());
         probes.put(log, new LogProbe(engine.log()::ping, nanoTime));
         Gauge.builder("distlock.transaction.log.reachable", probes, all -> Objects.requireNonNull(all.get(log))
                         .read())
@@ -110,5 +92,19 @@ final class TransactionMetrics implements TransactionEngineCustomizer {
     private double of(String log, ToDoubleFunction<RunningEngine> value) {
         RunningEngine engine = engines.get(log);
         return engine == null ? 0 : value.applyAsDouble(engine);
+    }
+
+    private void gauge(String log, String name, String description, ToDoubleFunction<RunningEngine> value) {
+        Gauge.builder(name, this, all -> all.of(log, value))
+                .description(description)
+                .tag("log", log)
+                .register(registry);
+    }
+
+    private void timeGauge(String log, String name, String description, ToDoubleFunction<RunningEngine> millis) {
+        TimeGauge.builder(name, this, TimeUnit.MILLISECONDS, all -> all.of(log, millis))
+                .description(description)
+                .tag("log", log)
+                .register(registry);
     }
 }

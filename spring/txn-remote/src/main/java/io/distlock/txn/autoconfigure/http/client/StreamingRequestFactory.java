@@ -7,9 +7,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiPredicate;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.StreamingHttpOutputMessage;
 import org.springframework.http.client.ClientHttpRequest;
@@ -17,6 +15,7 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.InterceptingClientHttpRequestFactory;
+import org.springframework.http.client.support.HttpRequestWrapper;
 
 /**
  * Skips the interceptor chain if it consists of the {@link BranchInterceptor} and the request is not a branch, because Spring buffers the
@@ -66,7 +65,15 @@ final class StreamingRequestFactory extends InterceptingClientHttpRequestFactory
     }
 
     /** Removes a context that the application copied from an incoming request, as the interceptor does. */
-    private record DirectRequest(ClientHttpRequest delegate) implements ClientHttpRequest, StreamingHttpOutputMessage {
+    private static final class DirectRequest extends HttpRequestWrapper
+            implements ClientHttpRequest, StreamingHttpOutputMessage {
+
+        private final ClientHttpRequest delegate;
+
+        DirectRequest(ClientHttpRequest delegate) {
+            super(delegate);
+            this.delegate = delegate;
+        }
 
         @Override
         public ClientHttpResponse execute() throws IOException {
@@ -90,26 +97,6 @@ final class StreamingRequestFactory extends InterceptingClientHttpRequestFactory
         @Override
         public OutputStream getBody() throws IOException {
             return delegate.getBody();
-        }
-
-        @Override
-        public HttpMethod getMethod() {
-            return delegate.getMethod();
-        }
-
-        @Override
-        public URI getURI() {
-            return delegate.getURI();
-        }
-
-        @Override
-        public Map<String, Object> getAttributes() {
-            return delegate.getAttributes();
-        }
-
-        @Override
-        public HttpHeaders getHeaders() {
-            return delegate.getHeaders();
         }
     }
 }
