@@ -50,10 +50,6 @@ final class LockNodes implements ZooKeeperConnection.Listener {
         return nodes.get(new Id(key, owner));
     }
 
-    int size() {
-        return nodes.size();
-    }
-
     void onClose() {
         nodes.values().forEach(LockNode::onClose);
     }

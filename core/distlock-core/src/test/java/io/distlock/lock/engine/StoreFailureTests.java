@@ -10,6 +10,7 @@ import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.engine.ScriptedLockStore.Answer;
 import io.distlock.lock.spi.ForwardingLockStore;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -72,7 +73,8 @@ class StoreFailureTests {
 
     @Test
     void retryThatGivesUpFailsCallAtOnce() {
-        EngineFixture once = new EngineFixture(LockEngineOptions.defaults().withRetry(StoreRetry.never()));
+        EngineFixture once =
+                new EngineFixture(LockEngineOptions.defaults().withRetry((failures, failure) -> Optional.empty()));
         once.store.toAcquire = Answer.UNKNOWN_AND_LOST;
 
         assertThatThrownBy(once.ask(REQUEST)::join).hasCauseInstanceOf(LockStoreException.class);

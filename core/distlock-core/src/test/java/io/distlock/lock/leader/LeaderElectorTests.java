@@ -7,11 +7,11 @@ import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.engine.LockEngineOptions;
-import io.distlock.lock.engine.StoreRetry;
 import io.distlock.lock.leader.LeaderFixture.Candidate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -121,7 +121,8 @@ class LeaderElectorTests {
 
     @Test
     void managerThatFailsAtOnceIsAskedAtBoundedRate() {
-        Candidate a = fixture.candidate("a", LockEngineOptions.defaults().withRetry(StoreRetry.never()));
+        Candidate a =
+                fixture.candidate("a", LockEngineOptions.defaults().withRetry((failures, failure) -> Optional.empty()));
         a.store.away = true;
         a.elector.start();
 

@@ -11,7 +11,6 @@ import java.time.Duration;
  * @param doubtPatience how long a caller waits for an outcome that the log did not tell
  * @param retryFirst bound of the first pause before a call is repeated; it doubles with each
  * @param retryMax bound of the longest pause
- * @param rollbackAttemptsMax how often a branch is told to roll back, before it is left to ask the log
  * @param undisturbed how long after its prepare nobody but this process tells a branch the decision, while its incarnation lives: the
  *     least time after which recovery looks for it, in any instance
  */
@@ -22,8 +21,10 @@ public record EngineOptions(
         Duration doubtPatience,
         Duration retryFirst,
         Duration retryMax,
-        int rollbackAttemptsMax,
         Duration undisturbed) {
+
+    /** How often a branch is told to roll back, before it is left to ask the log. */
+    public static final int ROLLBACK_ATTEMPTS_MAX = 10;
 
     /** What fits most services. */
     public static EngineOptions of(String writer) {
@@ -34,40 +35,27 @@ public record EngineOptions(
                 Duration.ofSeconds(10),
                 Duration.ofMillis(100),
                 Duration.ofSeconds(10),
-                10,
                 Duration.ofSeconds(3));
     }
 
     public EngineOptions withOpenMax(int value) {
-        return new EngineOptions(
-                writer,
-                value,
-                completionPatience,
-                doubtPatience,
-                retryFirst,
-                retryMax,
-                rollbackAttemptsMax,
-                undisturbed);
+        return new EngineOptions(writer, value, completionPatience, doubtPatience, retryFirst, retryMax, undisturbed);
     }
 
     public EngineOptions withCompletionPatience(Duration value) {
-        return new EngineOptions(
-                writer, openMax, value, doubtPatience, retryFirst, retryMax, rollbackAttemptsMax, undisturbed);
+        return new EngineOptions(writer, openMax, value, doubtPatience, retryFirst, retryMax, undisturbed);
     }
 
     public EngineOptions withDoubtPatience(Duration value) {
-        return new EngineOptions(
-                writer, openMax, completionPatience, value, retryFirst, retryMax, rollbackAttemptsMax, undisturbed);
+        return new EngineOptions(writer, openMax, completionPatience, value, retryFirst, retryMax, undisturbed);
     }
 
     /** Pauses between repeated calls. */
     public EngineOptions withRetry(Duration first, Duration max) {
-        return new EngineOptions(
-                writer, openMax, completionPatience, doubtPatience, first, max, rollbackAttemptsMax, undisturbed);
+        return new EngineOptions(writer, openMax, completionPatience, doubtPatience, first, max, undisturbed);
     }
 
     public EngineOptions withUndisturbed(Duration value) {
-        return new EngineOptions(
-                writer, openMax, completionPatience, doubtPatience, retryFirst, retryMax, rollbackAttemptsMax, value);
+        return new EngineOptions(writer, openMax, completionPatience, doubtPatience, retryFirst, retryMax, value);
     }
 }

@@ -92,11 +92,6 @@ public final class MessageRelay {
         return backlog;
     }
 
-    /** Begins to accept commits, with one executor for senders and sweeps. */
-    public Run start(Executor threads) {
-        return start(threads, threads);
-    }
-
     /**
      * Begins to accept commits.
      *

@@ -53,32 +53,13 @@ public final class Recovery implements AutoCloseable {
     private boolean started;
 
     /**
-     * Recovery beside a coordinator.
+     * Creates the recovery that runs beside a coordinator.
      *
      * @param setup the same as the engine's
      * @param isOpenHere whether the engine still works on a transaction
-     */
-    public Recovery(EngineSetup setup, RecoveryOptions options, Predicate<TransactionId> isOpenHere) {
-        this(setup, options, isOpenHere, branch -> false);
-    }
-
-    /**
-     * Recovery that knows when some branches need not wait any longer.
-     *
      * @param isOverdue whether the deadline of a branch in doubt has certainly passed, so that its coordinator, which may live, has made up
      *     its mind or never will commit
-     */
-    public Recovery(
-            EngineSetup setup,
-            RecoveryOptions options,
-            Predicate<TransactionId> isOpenHere,
-            Predicate<BranchId> isOverdue) {
-        this(setup, options, isOpenHere, isOverdue, Optional.empty());
-    }
-
-    /**
-     * Recovery that also resolves branches whose transactions other services decide in their own logs. A {@link #pass} starts that work,
-     * but does not wait for it.
+     * @param foreignLogs the logs in which other services decide. A {@link #pass} starts to resolve their branches, but does not wait
      */
     public Recovery(
             EngineSetup setup,

@@ -32,17 +32,10 @@ public final class CoordinatorLookup {
     private record Owners(Set<String> living, long nanos) {}
 
     /**
-     * Reads a log.
+     * Reads a log, and also accepts transactions of other services' logs. It asks them nothing: the initiator may have no thread or
+     * connection left.
      *
      * @param nanoTime monotonic clock, nanoseconds
-     */
-    public CoordinatorLookup(DecisionLog log, LongSupplier nanoTime) {
-        this(log, nanoTime, id -> false);
-    }
-
-    /**
-     * Also accepts transactions of other services' logs. It asks them nothing: the initiator may have no thread or connection left.
-     *
      * @param hasOwner whether a configured service owns the log with an id
      */
     public CoordinatorLookup(DecisionLog log, LongSupplier nanoTime, Predicate<String> hasOwner) {

@@ -88,13 +88,8 @@ public final class RemoteBranches {
      *
      * @param calls the participants of this process, the same as the coordinator's
      * @param coordinators reads the log that the services share
+     * @param heuristics notified when the response to a command contradicts it
      */
-    public RemoteBranches(
-            RemoteRuntime runtime, RemoteOptions options, BranchCalls calls, CoordinatorLookup coordinators) {
-        this(runtime, options, calls, coordinators, heuristic -> {});
-    }
-
-    /** @param heuristics notified when the response to a command contradicts it */
     public RemoteBranches(
             RemoteRuntime runtime,
             RemoteOptions options,

@@ -62,10 +62,6 @@ public final class ServiceLogServer {
     private final AtomicLong failures = new AtomicLong();
     private final AtomicLong declined = new AtomicLong();
 
-    public ServiceLogServer(RemoteRuntime runtime, RemoteOptions options, DecisionLog log) {
-        this(runtime, options, log, heuristic -> {});
-    }
-
     /** @param heuristics notified of the heuristic outcomes that other services report, including those that the log can no longer keep */
     public ServiceLogServer(
             RemoteRuntime runtime, RemoteOptions options, DecisionLog log, Consumer<Heuristic> heuristics) {

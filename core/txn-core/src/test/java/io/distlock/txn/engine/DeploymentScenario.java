@@ -11,6 +11,7 @@ import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.Resolution;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -125,7 +126,8 @@ final class DeploymentScenario {
                     new ServiceCalls(remote, process, databases, databases),
                     new EngineRuntime(process.scheduler(), process::nanoTime, process.clock(), simulation.newRandom()),
                     EngineOptions.of(COPY));
-            new Recovery(setup, remote.world().recovery(), transaction -> false).start();
+            new Recovery(setup, remote.world().recovery(), transaction -> false, inDoubt -> false, Optional.empty())
+                    .start();
         }
     }
 

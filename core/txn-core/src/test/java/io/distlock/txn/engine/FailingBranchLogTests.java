@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -82,7 +83,8 @@ class FailingBranchLogTests {
         decisions.fence(transaction.id().incarnation());
         fail(6);
 
-        Recovery recovery = new Recovery(setup, RecoveryOptions.defaults(), open -> false);
+        Recovery recovery =
+                new Recovery(setup, RecoveryOptions.defaults(), open -> false, inDoubt -> false, Optional.empty());
         for (int pass = 1; pass <= 7; pass++) {
             recovery.pass().toCompletableFuture().join();
         }
@@ -112,7 +114,8 @@ class FailingBranchLogTests {
     @Test
     void recoveryLogsAFewOfManyFailingBranchesEveryMinute() {
         EngineSetup setup = setup(Duration.ofSeconds(10));
-        Recovery recovery = new Recovery(setup, RecoveryOptions.defaults(), open -> false);
+        Recovery recovery =
+                new Recovery(setup, RecoveryOptions.defaults(), open -> false, inDoubt -> false, Optional.empty());
         fail(100_000);
 
         for (int minute = 1; minute <= 2; minute++) {

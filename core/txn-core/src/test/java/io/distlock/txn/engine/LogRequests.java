@@ -44,7 +44,7 @@ final class LogRequests {
         this.runtime = runtime;
         this.options = options;
         this.log = log;
-        this.server = new ServiceLogServer(runtime, options, log);
+        this.server = new ServiceLogServer(runtime, options, log, heuristic -> {});
     }
 
     ForeignLogs client() {
@@ -64,7 +64,8 @@ final class LogRequests {
         return new ServiceLogServer(
                 runtime,
                 options,
-                ServiceLogFixtures.withIncarnation(log, mine -> new Incarnation(requested, mine.id())));
+                ServiceLogFixtures.withIncarnation(log, mine -> new Incarnation(requested, mine.id())),
+                heuristic -> {});
     }
 
     private CompletionStage<RemoteCalls.Answer> send(String service, RemoteCalls.Order request) {

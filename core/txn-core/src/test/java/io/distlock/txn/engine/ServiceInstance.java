@@ -95,7 +95,8 @@ final class ServiceInstance implements SimulatedActor, TransactionListener {
                 deliveries(runtime),
                 options,
                 calls,
-                new CoordinatorLookup(log, process::nanoTime, foreignLogs::hasOwner));
+                new CoordinatorLookup(log, process::nanoTime, foreignLogs::hasOwner),
+                heuristic -> {});
         work = new ServiceWork(remote, service, process, calls, new OutgoingCalls(runtime));
         EngineSetup ofRecovery = EngineSetup.of(log, new ServiceCalls(calls), setup.runtime(), setup.options())
                 .withListener(this)

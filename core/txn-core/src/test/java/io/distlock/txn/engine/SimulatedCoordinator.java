@@ -87,7 +87,7 @@ final class SimulatedCoordinator implements SimulatedActor, TransactionListener 
         jta = new XaTransactionManager(
                 new EngineContext(started, setup.log(), Runnable::run), TransactionOptions.of("jta"));
         calls = branchCalls;
-        new Recovery(setup, world.recovery(), started::isOpen).start();
+        new Recovery(setup, world.recovery(), started::isOpen, inDoubt -> false, Optional.empty()).start();
         for (int worker = 1 + dice.nextInt(2); worker > 0; worker--) {
             world.later(process, dice.nextLong(800), this::work);
         }

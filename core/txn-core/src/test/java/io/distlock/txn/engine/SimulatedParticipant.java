@@ -136,7 +136,7 @@ final class SimulatedParticipant implements SimulatedActor {
                 new EngineRuntime(process.scheduler(), process::nanoTime, process.clock(), simulation.newRandom());
         EngineSetup setup = EngineSetup.of(world.log().open(process), new OwnCalls(), runtime, EngineOptions.of(name))
                 .withListener(new Pulls());
-        new Recovery(setup, world.recovery(), transaction -> false).start();
+        new Recovery(setup, world.recovery(), transaction -> false, inDoubt -> false, Optional.empty()).start();
     }
 
     /** Branches in doubt. */

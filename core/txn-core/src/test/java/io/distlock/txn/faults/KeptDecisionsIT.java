@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -141,7 +142,9 @@ class KeptDecisionsIT {
                         new EngineRuntime(timer, System::nanoTime, InstantSource.system(), new SplittableRandom(1)),
                         EngineOptions.of("survivor")),
                 RecoveryOptions.defaults().withPatience(Duration.ofDays(1)).withLookAfter(Duration.ofDays(1)),
-                transaction -> false);
+                transaction -> false,
+                inDoubt -> false,
+                Optional.empty());
     }
 
     private static BranchId branch(Incarnation owner, int sequence) {

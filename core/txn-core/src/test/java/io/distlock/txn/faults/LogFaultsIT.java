@@ -34,6 +34,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -171,8 +172,12 @@ class LogFaultsIT {
         assertThat(stock.branches.values()).containsOnly(BranchStatus.COMMITTED);
 
         proxy.heal();
-        Recovery recovery =
-                new Recovery(setup, RecoveryOptions.defaults().withInterval(Duration.ofMillis(200)), engine::isOpen);
+        Recovery recovery = new Recovery(
+                setup,
+                RecoveryOptions.defaults().withInterval(Duration.ofMillis(200)),
+                engine::isOpen,
+                inDoubt -> false,
+                Optional.empty());
         opened.push(recovery);
         recovery.start();
         Awaitility.await().atMost(LIMIT).ignoreExceptions().until(() -> log.read(transaction.id())

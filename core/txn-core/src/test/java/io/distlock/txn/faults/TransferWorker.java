@@ -19,6 +19,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -64,7 +65,12 @@ public final class TransferWorker {
                         EngineOptions.of(description))
                 .withProbe(this::reached);
         engine = new TransactionEngine(setup);
-        recovery = new Recovery(setup, RecoveryOptions.defaults().withInterval(Duration.ofMillis(400)), engine::isOpen);
+        recovery = new Recovery(
+                setup,
+                RecoveryOptions.defaults().withInterval(Duration.ofMillis(400)),
+                engine::isOpen,
+                inDoubt -> false,
+                Optional.empty());
         transfers = new Transfers(engine, log, place.kind() == LogKind.JDBC_RIDING, debitDatabase, debit, credit);
     }
 

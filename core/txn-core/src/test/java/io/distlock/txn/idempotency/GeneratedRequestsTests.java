@@ -112,7 +112,7 @@ class GeneratedRequestsTests {
 
         var unused = used(argument);
 
-        assertThat(before.changed()).isEmpty();
+        assertThat(before.changedBesides(null)).isEmpty();
     }
 
     @Test

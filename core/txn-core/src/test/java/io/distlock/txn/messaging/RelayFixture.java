@@ -243,7 +243,7 @@ abstract class RelayFixture {
                     new MessageTable("messages", statements, TestTimeout.LIMIT, ordered));
             relay = new MessageRelay(
                     "shop@host-1:7", tables, new Broker(missingTemplates), retryInterval, () -> nanos, random);
-            run = relay.start(background);
+            run = relay.start(background, background);
             participant = new MessageParticipant(tables, relay);
             engine = new TransactionEngine(EngineSetup.of(
                     new MemoryDecisionLog(new MemoryDecisions(new SplittableRandom()), "test", InstantSource.system()),

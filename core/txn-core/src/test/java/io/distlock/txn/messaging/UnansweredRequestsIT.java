@@ -97,7 +97,7 @@ class UnansweredRequestsIT extends RelayFixture {
                     new MessageTable("messages", transactions, TestTimeout.LIMIT, true));
             MessageRelay relay =
                     new MessageRelay("relay", tables, sender, Duration.ofSeconds(10), () -> virtualNanos, random);
-            this.run = relay.start(Runnable::run);
+            this.run = relay.start(Runnable::run, Runnable::run);
             this.participant = new MessageParticipant(tables, relay);
         }
 

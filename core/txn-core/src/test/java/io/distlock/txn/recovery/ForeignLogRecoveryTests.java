@@ -288,7 +288,10 @@ class ForeignLogRecoveryTests {
             decisions = ServiceLogFixtures.decisionsOf(name, random);
             coordinator = decisions.open(name, Instant.EPOCH);
             server = new ServiceLogServer(
-                    runtime, RemoteOptions.of(name), new MemoryDecisionLog(decisions, name, process.clock()));
+                    runtime,
+                    RemoteOptions.of(name),
+                    new MemoryDecisionLog(decisions, name, process.clock()),
+                    heuristic -> {});
         }
 
         BranchId prepared() {

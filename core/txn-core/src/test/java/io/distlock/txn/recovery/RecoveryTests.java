@@ -57,7 +57,9 @@ class RecoveryTests {
                     .withInterval(Duration.ofMillis(20))
                     .withPatience(Duration.ofHours(2))
                     .withLookAfter(Duration.ofHours(2)),
-            openHere::contains);
+            openHere::contains,
+            inDoubt -> false,
+            Optional.empty());
     private final Incarnation dead = decisions.open("coordinator", Instant.EPOCH);
 
     @AfterEach
@@ -145,7 +147,9 @@ class RecoveryTests {
                         1_000,
                         2,
                         Duration.ofDays(30)),
-                openHere::contains);
+                openHere::contains,
+                inDoubt -> false,
+                Optional.empty());
 
         await(small.pass());
 
@@ -204,7 +208,9 @@ class RecoveryTests {
                 setup,
                 new RecoveryOptions(
                         Duration.ofSeconds(3), Duration.ofHours(2), Duration.ofHours(2), 1, 100, Duration.ofDays(30)),
-                openHere::contains);
+                openHere::contains,
+                inDoubt -> false,
+                Optional.empty());
 
         await(small.pass());
 
@@ -214,8 +220,12 @@ class RecoveryTests {
     @Test
     void branchThatWaitedLongEnoughAbortsAlthoughItsCoordinatorLives() {
         BranchId branch = prepared(transaction(1));
-        Recovery impatient =
-                new Recovery(setup, RecoveryOptions.defaults().withPatience(Duration.ofMinutes(1)), openHere::contains);
+        Recovery impatient = new Recovery(
+                setup,
+                RecoveryOptions.defaults().withPatience(Duration.ofMinutes(1)),
+                openHere::contains,
+                inDoubt -> false,
+                Optional.empty());
 
         await(impatient.pass());
 
@@ -230,8 +240,12 @@ class RecoveryTests {
         BranchId unlisted = new BranchId(commit.transaction(), "9", "billing");
         billing.branches.put(unlisted, BranchStatus.PREPARED);
 
-        Recovery looking =
-                new Recovery(setup, RecoveryOptions.defaults().withPatience(Duration.ofHours(2)), openHere::contains);
+        Recovery looking = new Recovery(
+                setup,
+                RecoveryOptions.defaults().withPatience(Duration.ofHours(2)),
+                openHere::contains,
+                inDoubt -> false,
+                Optional.empty());
 
         await(looking.pass());
 
@@ -248,7 +262,8 @@ class RecoveryTests {
                 setup,
                 RecoveryOptions.defaults().withPatience(Duration.ofHours(2)),
                 openHere::contains,
-                branch::equals);
+                branch::equals,
+                Optional.empty());
 
         await(knowing.pass());
 
@@ -268,7 +283,9 @@ class RecoveryTests {
         Recovery remembering = new Recovery(
                 setup,
                 RecoveryOptions.defaults().withPatience(Duration.ofHours(2)).withLookAfter(Duration.ofSeconds(30)),
-                openHere::contains);
+                openHere::contains,
+                inDoubt -> false,
+                Optional.empty());
 
         await(remembering.pass());
 
@@ -410,7 +427,9 @@ class RecoveryTests {
         Recovery paged = new Recovery(
                 setup,
                 new RecoveryOptions(Duration.ofHours(1), Duration.ZERO, Duration.ZERO, 10, 2, Duration.ofDays(30)),
-                openHere::contains);
+                openHere::contains,
+                inDoubt -> false,
+                Optional.empty());
 
         await(paged.pass());
         await(paged.pass());

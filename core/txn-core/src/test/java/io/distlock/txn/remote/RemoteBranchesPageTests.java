@@ -102,7 +102,10 @@ class RemoteBranchesPageTests {
         decisions.commit(DecisionRecord.commit(id, listed, "coordinator", Instant.EPOCH));
         RemoteRuntime runtime = new RemoteRuntime(Clocks.KEYS, new Clocks(), () -> 0, () -> 0);
         ServiceLogServer server = new ServiceLogServer(
-                runtime, RemoteOptions.of("orders"), new MemoryDecisionLog(decisions, "server", runtime.wallClock()));
+                runtime,
+                RemoteOptions.of("orders"),
+                new MemoryDecisionLog(decisions, "server", runtime.wallClock()),
+                heuristic -> {});
         RemoteCalls.Order request =
                 new RemoteCalls.Order("POST", "/txn/branches/log/" + id + "/abort", vector(RemoteHeaders.COMMAND, 1));
         RemoteCalls.Answer response = new RemoteCalls.Answer(200, List.of(vector(RemoteHeaders.OUTCOME, 1)));

@@ -25,6 +25,7 @@ import io.distlock.txn.spi.Vote;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -287,7 +288,11 @@ class RemoteBranchesTests {
         services.decisions.commit(DecisionRecord.commit(id, List.of(listed), "orders", Instant.EPOCH));
         services.decisions.fence(dead.id());
         Recovery recovery = new Recovery(
-                services.setup("inventory", services.ofInventory), RecoveryOptions.defaults(), any -> false);
+                services.setup("inventory", services.ofInventory),
+                RecoveryOptions.defaults(),
+                any -> false,
+                inDoubt -> false,
+                Optional.empty());
 
         await(recovery.pass());
 

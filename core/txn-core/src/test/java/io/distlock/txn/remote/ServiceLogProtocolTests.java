@@ -184,7 +184,7 @@ class ServiceLogProtocolTests {
     void largestCommitFitsWithTheLongestKeyId() {
         String keyId = "k".repeat(32);
         RemoteRuntime longKey = clocks.runtime(new RemoteKeys(keyId, Map.of(keyId, Clocks.SECRET)), 2);
-        server = new ServiceLogServer(longKey, RemoteOptions.of("orders"), log);
+        server = new ServiceLogServer(longKey, RemoteOptions.of("orders"), log, heuristic -> {});
         List<BranchId> branches = IntStream.range(0, DecisionRecord.BRANCHES_MAX)
                 .mapToObj(this::longestBranch)
                 .toList();
@@ -370,7 +370,7 @@ class ServiceLogProtocolTests {
     }
 
     private ServiceLogServer server(DecisionLog served) {
-        return new ServiceLogServer(runtime, RemoteOptions.of("orders"), served);
+        return new ServiceLogServer(runtime, RemoteOptions.of("orders"), served, heuristic -> {});
     }
 
     private Answer serve(Order request) {

@@ -97,7 +97,10 @@ final class Services implements RemoteCalls, AutoCloseable {
                 RemoteOptions.of(name),
                 calls,
                 new CoordinatorLookup(
-                        new MemoryDecisionLog(decisions, name, InstantSource.system()), () -> clocks.nanos));
+                        new MemoryDecisionLog(decisions, name, InstantSource.system()),
+                        () -> clocks.nanos,
+                        id -> false),
+                heuristic -> {});
     }
 
     ParticipantCalls calls(TransactionParticipant... participants) {

@@ -96,7 +96,7 @@ class UnansweredCallTests {
     /** The service died between its prepare and its response, and stays down for longer than the transaction retries. */
     @Test
     void rollbackReachesAServiceThatReturnsAfterTheTransactionHasEnded() throws Exception {
-        IntStream.range(0, EngineOptions.of("test").rollbackAttemptsMax())
+        IntStream.range(0, EngineOptions.ROLLBACK_ATTEMPTS_MAX)
                 .forEach(attempt -> account.failing(new IllegalStateException("Connection refused")));
         Transaction transaction = engine.begin(ORDER);
         outgoing.open(transaction, "account").failed(new IOException("Connection reset"));

@@ -34,6 +34,7 @@ import io.distlock.txn.xa.XaSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +74,8 @@ class WitnessTests {
             new EngineRuntime(services.timer, () -> clocks.nanos, clocks, new SplittableRandom(1)),
             EngineOptions.of("orders").withRetry(Duration.ofMillis(1), Duration.ofMillis(2)));
     private final TransactionEngine engine = new TransactionEngine(setup);
-    private final Recovery recovery = new Recovery(setup, RecoveryOptions.defaults(), engine::isOpen);
+    private final Recovery recovery =
+            new Recovery(setup, RecoveryOptions.defaults(), engine::isOpen, inDoubt -> false, Optional.empty());
 
     /** Chooses the instance for the nth command. */
     private volatile IntFunction<RemoteBranches> balancer = n -> voter;

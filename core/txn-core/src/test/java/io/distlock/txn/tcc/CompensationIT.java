@@ -99,8 +99,12 @@ class CompensationIT {
     @Test
     void onePassOfRecoveryInAnotherProcessKeepsTheOrderAndTheResults() {
         instance.begin(12);
-        Recovery recovery =
-                new Recovery(new Instance().setup, RecoveryOptions.defaults().withPatience(Duration.ZERO), id -> false);
+        Recovery recovery = new Recovery(
+                new Instance().setup,
+                RecoveryOptions.defaults().withPatience(Duration.ZERO),
+                id -> false,
+                inDoubt -> false,
+                Optional.empty());
 
         recovery.pass().toCompletableFuture().join();
 

@@ -30,6 +30,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -84,7 +85,12 @@ public final class XaCrashWorker {
                         EngineOptions.of(description))
                 .withProbe(this::reached);
         engine = new TransactionEngine(setup);
-        recovery = new Recovery(setup, RecoveryOptions.defaults().withInterval(Duration.ofMillis(400)), engine::isOpen);
+        recovery = new Recovery(
+                setup,
+                RecoveryOptions.defaults().withInterval(Duration.ofMillis(400)),
+                engine::isOpen,
+                inDoubt -> false,
+                Optional.empty());
         manager = new XaTransactionManager(
                 new EngineContext(engine, log, threads),
                 TransactionOptions.of("transfer").withTimeout(TestTimeout.LIMIT));

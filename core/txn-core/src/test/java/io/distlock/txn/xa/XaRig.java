@@ -16,6 +16,7 @@ import io.distlock.txn.spi.TransactionParticipant;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.ExecutorService;
@@ -75,7 +76,7 @@ final class XaRig implements AutoCloseable {
                         options)
                 .withProbe(probe);
         engine = new TransactionEngine(setup);
-        recovery = new Recovery(setup, RecoveryOptions.defaults(), engine::isOpen);
+        recovery = new Recovery(setup, RecoveryOptions.defaults(), engine::isOpen, inDoubt -> false, Optional.empty());
         manager = new XaTransactionManager(new EngineContext(engine, log, threads), TransactionOptions.of("jta"));
         registry = new XaSynchronizationRegistry(manager);
     }

@@ -32,20 +32,6 @@ public final class LeaderElectors implements SmartLifecycle, SmartInitializingSi
         addAll(declared);
     }
 
-    /**
-     * An elector by its name.
-     *
-     * @throws IllegalArgumentException if there is none
-     */
-    public LeaderElector get(String name) {
-        LeaderElector elector = electors.get(name);
-        if (elector == null) {
-            throw new IllegalArgumentException(
-                    "There is no elector '%s'; there are: %s".formatted(name, String.join(", ", electors.keySet())));
-        }
-        return elector;
-    }
-
     /** All electors by name. */
     public Map<String, LeaderElector> all() {
         return Collections.unmodifiableMap(electors);

@@ -194,7 +194,7 @@ class LocksEndpointTests {
 
     @Test
     void leadersAreShownWithTheLockThatTellsWhoLeads() {
-        LeaderElector elector = application.getBean(LeaderElectors.class).get("reports");
+        LeaderElector elector = application.getBean(LeaderElectors.class).all().get("reports");
         Awaitility.await().atMost(TestTimeout.LIMIT).until(elector::isLeader);
 
         assertThat(get(""))

@@ -51,7 +51,7 @@ class DistlockLeaderAutoConfigurationTests {
             Diary diary = context.getBean(Diary.class);
             diary.await("granted reports");
 
-            LeaderElector elector = context.getBean(LeaderElectors.class).get("reports");
+            LeaderElector elector = context.getBean(LeaderElectors.class).all().get("reports");
             assertThat(elector.isLeader()).isTrue();
             assertThat(elector.key().id()).isEqualTo("leader:reports");
             assertThat(diary.terms.element().fencingToken()).isPositive();
@@ -134,7 +134,7 @@ class DistlockLeaderAutoConfigurationTests {
     void healthShowsWhoLeadsAndIsUpEitherWay() {
         runner.withPropertyValues("distlock.leader.reports.enabled=true").run(context -> {
             context.getBean(Diary.class).await("granted reports");
-            LeaderElector elector = context.getBean(LeaderElectors.class).get("reports");
+            LeaderElector elector = context.getBean(LeaderElectors.class).all().get("reports");
 
             assertThat(details(context.getBean(CompositeHealthContributor.class)))
                     .containsEntry("leader", true)

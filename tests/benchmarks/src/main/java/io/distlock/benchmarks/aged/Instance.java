@@ -38,7 +38,7 @@ final class Instance {
                 new MessageTable("messages", database.singleStatements(), TIMEOUT, isOrdered));
         relay = new MessageRelay("shop", tables, broker, RETRY_INTERVAL, System::nanoTime, random);
         participant = new MessageParticipant(tables, relay);
-        run = relay.start(threads);
+        run = relay.start(threads, threads);
     }
 
     void start() {

@@ -41,12 +41,7 @@ public final class ArgumentSnapshot {
         return snapshot;
     }
 
-    /** Returns the index of the first argument that has changed. */
-    public OptionalInt changed() {
-        return changedBesides(null);
-    }
-
-    /** As {@link #changed}, but ignores fields and map entries that were null or 0. */
+    /** Returns the index of the first argument that has changed, ignoring fields and map entries that were null or 0. */
     OptionalInt overwritten() {
         return parts.stream()
                 .filter(ArgumentSnapshot::isOverwritten)
@@ -54,7 +49,7 @@ public final class ArgumentSnapshot {
                 .findFirst();
     }
 
-    /** As {@link #changed}, but an argument does not count if this object is or contains it. */
+    /** Returns the index of the first argument that has changed. An argument does not count if {@code exempt} is or contains it. */
     public OptionalInt changedBesides(@Nullable Object exempt) {
         return parts.stream()
                 .filter(part -> !areSame(part.contents(), contentsOf(part.object())))

@@ -95,10 +95,10 @@ class InspectionTests {
         ArgumentSnapshot before = ArgumentSnapshot.of(List.of(order));
 
         order.lines = new ArrayList<>();
-        assertThat(before.changed()).isEmpty();
+        assertThat(before.changedBesides(null)).isEmpty();
 
         order.lines.add("tea");
-        assertThat(before.changed()).hasValue(0);
+        assertThat(before.changedBesides(null)).hasValue(0);
         assertThat(before.changedBesides(order)).isEmpty();
     }
 
@@ -132,10 +132,10 @@ class InspectionTests {
         ArgumentSnapshot before = ArgumentSnapshot.of(List.of(parameters));
 
         parameters.set(Map.of());
-        assertThat(before.changed()).isEmpty();
+        assertThat(before.changedBesides(null)).isEmpty();
 
         parameters.set(Map.of("id", "7"));
-        assertThat(before.changed()).hasValue(0);
+        assertThat(before.changedBesides(null)).hasValue(0);
     }
 
     private static Node denseGraph() {

@@ -87,12 +87,12 @@ class ReplayPropertyTests {
             Object argument = sampleOf(type);
             String before = describe(argument);
             ArgumentSnapshot snapshot = ArgumentSnapshot.of(List.of("key", argument));
-            assertThat(snapshot.changed()).isEmpty();
+            assertThat(snapshot.changedBesides(null)).isEmpty();
 
             change(argument, random);
 
             boolean hasChanged = !describe(argument).equals(before);
-            assertThat(snapshot.changed())
+            assertThat(snapshot.changedBesides(null))
                     .as("seed %d: %s", SEED, TYPES.sourceOf(type))
                     .isEqualTo(hasChanged ? OptionalInt.of(1) : OptionalInt.empty());
             changes += hasChanged ? 1 : 0;

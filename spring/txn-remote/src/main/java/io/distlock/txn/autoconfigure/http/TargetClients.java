@@ -39,10 +39,6 @@ public final class TargetClients implements AutoCloseable {
             Executors.newCachedThreadPool(DaemonThreads.numbered("distlock-txn-response-")); // one for each open call
     private final ThreadLocal<@Nullable BranchCall> current = new ThreadLocal<>();
 
-    TargetClients(Supplier<@Nullable SslBundles> bundles) {
-        this(bundles, null, Problems.withDefaults());
-    }
-
     /** @param bundleOfClients name of the one that all HTTP clients of the application use, if there is one */
     TargetClients(Supplier<@Nullable SslBundles> bundles, @Nullable String bundleOfClients, Problems problems) {
         this.problems = problems;

@@ -31,7 +31,7 @@ class CommandProxyTests {
     private static final RemoteCalls.Order COMMIT = new RemoteCalls.Order("POST", "/txn/branches/1/2/commit", "any");
 
     private final ProxySelector original = ProxySelector.getDefault();
-    private final TargetClients clients = new TargetClients(() -> null);
+    private final TargetClients clients = new TargetClients(() -> null, null, Problems.withDefaults());
     private final Socket unreachable = new Socket();
     private final AtomicBoolean forwards = new AtomicBoolean(true);
     private final AtomicInteger lookups = new AtomicInteger();
@@ -98,7 +98,7 @@ class CommandProxyTests {
         URI url = URI.create("https://127.0.0.1:" + unreachable.getLocalPort());
         HttpTarget target = new HttpTarget(
                 "stock", url, TestTimeout.LIMIT, null, TestTimeout.LIMIT, Optional.of("own"), false, true);
-        TargetClients secure = new TargetClients(() -> bundles);
+        TargetClients secure = new TargetClients(() -> bundles, null, Problems.withDefaults());
         try (BlockingClient former = secure.proxied(target, url).orElseThrow()) {
             assertThat(secure.proxied(target, url)).containsSame(former);
 

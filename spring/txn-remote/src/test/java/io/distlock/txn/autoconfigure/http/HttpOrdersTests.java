@@ -25,7 +25,7 @@ class HttpOrdersTests {
     private static final RemoteCalls.Order ORDER =
             new RemoteCalls.Order("POST", "/txn/branches/00000000000000a1-00000000000000b2-1f/2.0471193/commit", "any");
 
-    private final TargetClients clients = new TargetClients(() -> null);
+    private final TargetClients clients = new TargetClients(() -> null, null, Problems.withDefaults());
     private final Queue<URI> addresses = new ArrayDeque<>();
     private final HttpOrders orders = new HttpOrders(
             new HttpTargets(List.of(new HttpTarget(
