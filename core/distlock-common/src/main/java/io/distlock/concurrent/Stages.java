@@ -50,4 +50,9 @@ public final class Stages {
     public static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
+
+    /** The stage inside, for what decides on success or failure which stage follows. */
+    public static <T> CompletionStage<T> flat(CompletionStage<? extends CompletionStage<T>> stage) {
+        return stage.thenCompose(inner -> inner);
+    }
 }

@@ -43,7 +43,7 @@ public record DatabaseLocation(String address, @Nullable String catalog, @Nullab
     /** Returns the current catalog and schema of a connection. */
     public static DatabaseLocation of(Connection connection) throws SQLException {
         // The MySQL drivers do not notice a USE statement.
-        return platform(connection).equals("mysql")
+        return SqlDialect.platformOf(connection).equals("mysql")
                 ? new DatabaseLocation(address(connection), query(connection, "SELECT DATABASE()"), null)
                 : inSchema(connection, connection.getSchema());
     }
@@ -62,7 +62,7 @@ public record DatabaseLocation(String address, @Nullable String catalog, @Nullab
         if (table.contains(".")) {
             return new DatabaseLocation(address(connection), null, table.substring(0, table.indexOf('.')));
         }
-        return platform(connection).equals("postgresql")
+        return SqlDialect.platformOf(connection).equals("postgresql")
                 ? new DatabaseLocation(
                         address(connection), connection.getCatalog(), query(connection, SCHEMA_ON_SEARCH_PATH, table))
                 : of(connection);
@@ -76,7 +76,7 @@ public record DatabaseLocation(String address, @Nullable String catalog, @Nullab
 
     /** Returns a name for a table at this location that ignores a connection's current schema; empty if no schema is selected. */
     public Optional<String> qualify(String table, Connection connection) throws SQLException {
-        boolean isMySql = platform(connection).equals("mysql");
+        boolean isMySql = SqlDialect.platformOf(connection).equals("mysql");
         String quote = isMySql ? "`" : "\"";
         return Optional.ofNullable(isMySql ? catalog : schema)
                 .map(name -> quote + name.replace(quote, quote + quote) + quote + "." + table);
@@ -105,14 +105,6 @@ public record DatabaseLocation(String address, @Nullable String catalog, @Nullab
             ADDRESSES.clear();
         }
         return ADDRESSES.computeIfAbsent(url, DatabaseLocation::address);
-    }
-
-    private static String platform(Connection connection) throws SQLException {
-        try {
-            return SqlDialect.of(connection).platform();
-        } catch (UnsupportedDatabaseException e) {
-            return "";
-        }
     }
 
     private static @Nullable String query(Connection connection, String sql, String... parameters) throws SQLException {

@@ -86,4 +86,13 @@ public interface SqlDialect {
      * statement alone: then it is told as {@link SqlFailure#DUPLICATE_KEY}.
      */
     String unlessPresent();
+
+    /** Returns the {@link #platform} of a connection's database, or an empty string if it has no dialect. */
+    static String platformOf(Connection connection) throws SQLException {
+        try {
+            return of(connection).platform();
+        } catch (UnsupportedDatabaseException e) {
+            return "";
+        }
+    }
 }

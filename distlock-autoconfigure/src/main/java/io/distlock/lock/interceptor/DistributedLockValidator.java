@@ -10,7 +10,6 @@ import io.distlock.spring.KotlinResults;
 import io.distlock.spring.LaterBeans;
 import io.distlock.spring.proxy.ProxyBypassCheck;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,11 +94,9 @@ public final class DistributedLockValidator
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         for (Method method : checkedMethods(bean)) {
-            if (AopUtils.isCglibProxy(bean) && Modifier.isFinal(method.getModifiers())) {
-                throw MethodRules.neverIntercepted(method, "final", "Remove final from it.");
-            }
+            MethodRules.INTERCEPTION.checkSubclassProxy(method, bean);
             if (AopUtils.isJdkDynamicProxy(bean)) {
-                requireInInterface(method, bean);
+                MethodRules.INTERCEPTION.requireInInterface(method, bean);
             }
             if (!AopUtils.isAopProxy(bean) && !allStoresAreThere) {
                 withoutProxy.put(beanName, method); // one in a circle of beans has got it before
@@ -135,7 +132,7 @@ public final class DistributedLockValidator
         if (bean != null
                 && !AopUtils.isAopProxy(bean)
                 && !methodsOf(bean.getClass()).isEmpty()) {
-            throw MethodRules.neverIntercepted(
+            throw MethodRules.INTERCEPTION.rejection(
                     method,
                     "in bean '%s', for which Spring makes no proxy".formatted(beanName),
                     "Move it into a class of its own that is neither advice nor infrastructure.");
@@ -199,16 +196,5 @@ public final class DistributedLockValidator
         return Set.copyOf(MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<Object>)
                         method -> LockPointcut.annotationOf(method).orElse(null))
                 .keySet());
-    }
-
-    private static void requireInInterface(Method method, Object proxy) {
-        try {
-            AopUtils.selectInvocableMethod(method, proxy.getClass());
-        } catch (IllegalStateException e) {
-            throw MethodRules.neverIntercepted(
-                    method,
-                    "in no interface of its JDK proxy",
-                    "Declare it in an interface, or set spring.aop.proxy-target-class to true.");
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.consensus.engine;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.consensus.ConsensusException;
 import io.distlock.consensus.Register;
 import io.distlock.consensus.RegisterKey;
@@ -12,7 +13,6 @@ import io.distlock.consensus.paxos.Configuration;
 import io.distlock.consensus.spi.AcceptorNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
@@ -101,9 +101,7 @@ public final class GroupRegister extends RegisterCalls implements AutoCloseable 
             return operation.apply(register.join());
         }
         return register.handle((open, failure) -> {
-                    Throwable cause = failure instanceof CompletionException wrapped && wrapped.getCause() != null
-                            ? wrapped.getCause()
-                            : failure;
+                    Throwable cause = Stages.cause(failure);
                     if (cause == null) {
                         return operation.apply(open);
                     }

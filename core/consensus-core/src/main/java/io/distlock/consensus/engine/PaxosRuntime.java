@@ -1,14 +1,12 @@
 package io.distlock.consensus.engine;
 
 import io.distlock.concurrent.DaemonThreads;
+import io.distlock.concurrent.ThreadPools;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -38,18 +36,10 @@ public record PaxosRuntime(
 
     /** Real time, one timer thread and up to 16 callback threads, all daemons. The caller shuts it down. */
     public static PaxosRuntime system() {
-        ScheduledThreadPoolExecutor timer =
-                new ScheduledThreadPoolExecutor(1, DaemonThreads.numbered("distlock-paxos-timer-"));
-        timer.setRemoveOnCancelPolicy(true);
-        ThreadPoolExecutor callbacks = new ThreadPoolExecutor(
-                CALLBACK_THREADS_MAX,
-                CALLBACK_THREADS_MAX,
-                10,
-                TimeUnit.SECONDS,
-                // holds at most a completion for each operation, which are bounded
-                new LinkedBlockingQueue<>(),
-                DaemonThreads.numbered("distlock-paxos-callback-"));
-        callbacks.allowCoreThreadTimeOut(true);
+        ScheduledExecutorService timer = ThreadPools.timer(1, DaemonThreads.numbered("distlock-paxos-timer-"));
+        // its queue holds at most a completion for each operation, which are bounded
+        Executor callbacks = ThreadPools.shrinking(
+                CALLBACK_THREADS_MAX, Duration.ofSeconds(10), DaemonThreads.numbered("distlock-paxos-callback-"));
         return new PaxosRuntime(timer, System::nanoTime, callbacks, new SecureRandom());
     }
 

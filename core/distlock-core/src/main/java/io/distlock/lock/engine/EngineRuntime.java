@@ -1,15 +1,13 @@
 package io.distlock.lock.engine;
 
 import io.distlock.concurrent.DaemonThreads;
+import io.distlock.concurrent.ThreadPools;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -33,18 +31,10 @@ public record EngineRuntime(
 
     /** Real time, one timer thread and up to 32 callback threads, all daemons that end when idle or with the engine. */
     static EngineRuntime system() {
-        ScheduledThreadPoolExecutor timer =
-                new ScheduledThreadPoolExecutor(1, DaemonThreads.numbered("distlock-timer-"));
-        timer.setRemoveOnCancelPolicy(true);
-        ThreadPoolExecutor callbacks = new ThreadPoolExecutor(
-                CALLBACK_THREADS_MAX,
-                CALLBACK_THREADS_MAX,
-                10,
-                TimeUnit.SECONDS,
-                // holds at most a completion for each waiter and a message for each holder, which are bounded
-                new LinkedBlockingQueue<>(),
-                DaemonThreads.numbered("distlock-callback-"));
-        callbacks.allowCoreThreadTimeOut(true);
+        ScheduledExecutorService timer = ThreadPools.timer(1, DaemonThreads.numbered("distlock-timer-"));
+        // its queue holds at most a completion for each waiter and a message for each holder, which are bounded
+        Executor callbacks = ThreadPools.shrinking(
+                CALLBACK_THREADS_MAX, Duration.ofSeconds(10), DaemonThreads.numbered("distlock-callback-"));
         return new EngineRuntime(timer, System::nanoTime, InstantSource.system(), callbacks, new SecureRandom());
     }
 

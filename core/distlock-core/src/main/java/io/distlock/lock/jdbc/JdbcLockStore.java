@@ -1,5 +1,6 @@
 package io.distlock.lock.jdbc;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.rules.SlotRules;
@@ -174,9 +175,7 @@ public final class JdbcLockStore implements LockStore {
         List<CompletableFuture<ReleaseOutcome>> outcomes = steps.runAll(giveUps.stream()
                 .map(one -> releaseStep(one.key(), one.owner(), one.keepFor()))
                 .toList());
-        return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-                .thenApply(
-                        done -> outcomes.stream().map(CompletableFuture::join).toList());
+        return Stages.all(outcomes, outcome -> outcome);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.distlock.lock.quorum;
 
 import io.distlock.concurrent.DaemonThreads;
+import io.distlock.concurrent.ThreadPools;
 import java.time.InstantSource;
 import java.util.Random;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -21,9 +21,7 @@ public record QuorumRuntime(
 
     /** Real time, and one daemon thread. */
     static QuorumRuntime system() {
-        ScheduledThreadPoolExecutor timer =
-                new ScheduledThreadPoolExecutor(1, DaemonThreads.named("distlock-quorum-timer"));
-        timer.setRemoveOnCancelPolicy(true);
+        ScheduledExecutorService timer = ThreadPools.timer(1, DaemonThreads.named("distlock-quorum-timer"));
         return new QuorumRuntime(timer, System::nanoTime, InstantSource.system(), new Random());
     }
 }

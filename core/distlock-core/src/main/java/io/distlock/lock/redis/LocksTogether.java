@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.redis.LuaScript.ScriptCall;
@@ -112,13 +113,7 @@ final class LocksTogether {
     }
 
     private CompletionStage<List<ReleaseOutcome>> releaseOneByOne(List<GiveUp> giveUps) {
-        List<CompletableFuture<ReleaseOutcome>> outcomes = giveUps.stream()
-                .map(giveUp -> store.release(giveUp.key(), giveUp.owner(), giveUp.keepFor())
-                        .toCompletableFuture())
-                .toList();
-        return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-                .thenApply(
-                        done -> outcomes.stream().map(CompletableFuture::join).toList());
+        return Stages.all(giveUps, giveUp -> store.release(giveUp.key(), giveUp.owner(), giveUp.keepFor()));
     }
 
     private static CallName nameOf(String action, LockKey first, int count) {

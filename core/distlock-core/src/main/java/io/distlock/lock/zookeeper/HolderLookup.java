@@ -1,5 +1,6 @@
 package io.distlock.lock.zookeeper;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.ReleaseOutcome;

@@ -50,6 +50,10 @@ final class LockNodes implements ZooKeeperConnection.Listener {
         return nodes.get(new Id(key, owner));
     }
 
+    int size() {
+        return nodes.size();
+    }
+
     void onClose() {
         nodes.values().forEach(LockNode::onClose);
     }

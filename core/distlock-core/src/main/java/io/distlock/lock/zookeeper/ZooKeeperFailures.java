@@ -1,12 +1,12 @@
 package io.distlock.lock.zookeeper;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.spi.LoginRejectedException;
 import io.distlock.lock.zookeeper.ZooKeeperCalls.CallName;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -36,7 +36,7 @@ final class ZooKeeperFailures {
     private ZooKeeperFailures() {}
 
     static LockStoreException describe(CallName name, Throwable failure) {
-        Throwable cause = causeOf(failure);
+        Throwable cause = Stages.cause(failure);
         if (cause instanceof LockStoreException known) {
             return known;
         }
@@ -53,7 +53,7 @@ final class ZooKeeperFailures {
     }
 
     static boolean is(@Nullable Throwable failure, Code code) {
-        return failure != null && causeOf(failure) instanceof KeeperException keeper && keeper.code() == code;
+        return failure != null && Stages.cause(failure) instanceof KeeperException keeper && keeper.code() == code;
     }
 
     static boolean isThrottled(Throwable failure) {
@@ -69,14 +69,10 @@ final class ZooKeeperFailures {
     }
 
     static Code codeOf(Throwable failure) {
-        return causeOf(failure) instanceof KeeperException keeper ? keeper.code() : Code.SYSTEMERROR;
+        return Stages.cause(failure) instanceof KeeperException keeper ? keeper.code() : Code.SYSTEMERROR;
     }
 
     static boolean mayHaveHappened(Throwable failure) {
-        return !(causeOf(failure) instanceof KeeperException keeper) || UNKNOWN.contains(keeper.code());
-    }
-
-    private static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return !(Stages.cause(failure) instanceof KeeperException keeper) || UNKNOWN.contains(keeper.code());
     }
 }

@@ -1,6 +1,7 @@
 package io.distlock.lock.zookeeper;
 
 import io.distlock.concurrent.DaemonThreads;
+import io.distlock.concurrent.ThreadPools;
 import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -130,9 +130,7 @@ public final class ZooKeeperLockStore implements LockStore {
     /** Creates a store whose offers last for the given time, which tests lengthen. */
     static ZooKeeperLockStore create(
             CuratorFramework client, ZooKeeperLockStoreOptions options, Problems problems, Duration offer) {
-        ScheduledThreadPoolExecutor timer =
-                new ScheduledThreadPoolExecutor(1, DaemonThreads.named("distlock-zookeeper-timer"));
-        timer.setRemoveOnCancelPolicy(true);
+        ScheduledExecutorService timer = ThreadPools.timer(1, DaemonThreads.named("distlock-zookeeper-timer"));
         return new ZooKeeperLockStore(
                 nodes -> new CuratorConnection(client, problems, nodes),
                 options,

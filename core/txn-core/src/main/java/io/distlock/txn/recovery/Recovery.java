@@ -1,5 +1,6 @@
 package io.distlock.txn.recovery;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.diagnostics.BackgroundJob;
 import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
@@ -146,19 +147,16 @@ public final class Recovery implements AutoCloseable {
     }
 
     private CompletionStage<Void> pass(Incarnation mine, List<Owner> all, RecoveryFindings findings) {
-        CompletableFuture<?>[] recovered = visits.select(all, mine.id()).stream()
-                .map(owner -> (owner.alive()
-                                ? owners.sweep(mine.id(), transaction -> !isOpenHere.test(transaction), findings)
-                                : owners.finish(owner.incarnation(), findings))
-                        .thenAccept(remaining -> visits.visited(owner, remaining))
-                        .exceptionally(failure -> {
-                            findings.failed(failure);
-                            return null;
-                        })
-                        .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?> recovered = Stages.all(visits.select(all, mine.id()), owner -> (owner.alive()
+                        ? owners.sweep(mine.id(), transaction -> !isOpenHere.test(transaction), findings)
+                        : owners.finish(owner.incarnation(), findings))
+                .thenAccept(remaining -> visits.visited(owner, remaining))
+                .exceptionally(failure -> {
+                    findings.failed(failure);
+                    return null;
+                }));
 
-        return CompletableFuture.allOf(recovered)
+        return recovered
                 .thenCompose(done -> inDoubt.resolve(mine.log(), all, findings))
                 .thenRun(() -> foreign.ifPresent(recovery -> recovery.startPasses(mine.log(), findings.inDoubt())));
     }

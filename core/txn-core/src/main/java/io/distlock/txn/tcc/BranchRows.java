@@ -161,7 +161,7 @@ final class BranchRows {
      * was interrupted is visible without being replicated, and a row lock is a logged write.
      */
     void awaitStandby(Connection connection, BranchId branch) throws SQLException {
-        if (Isolation.platform(connection).equals("postgresql")) {
+        if (SqlDialect.platformOf(connection).equals("postgresql")) {
             var unused = lockShared(connection, branch);
         }
     }
@@ -171,7 +171,7 @@ final class BranchRows {
      * a proxy that splits reads from writes. Call it before the first query.
      */
     void requirePrimary(Connection connection) throws SQLException {
-        if (Isolation.platform(connection).equals("postgresql")) {
+        if (SqlDialect.platformOf(connection).equals("postgresql")) {
             try (PreparedStatement mode = prepare(connection, "SET TRANSACTION READ WRITE")) {
                 mode.execute();
             }

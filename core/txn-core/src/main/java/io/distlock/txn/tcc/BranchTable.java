@@ -1,6 +1,7 @@
 package io.distlock.txn.tcc;
 
 import io.distlock.jdbc.DatabaseProduct;
+import io.distlock.jdbc.SqlDialect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -128,7 +129,7 @@ public final class BranchTable {
         }
         // One state at a time and with a LIMIT, so that the index supplies the order and no call sorts the whole
         // backlog.
-        String sql = Isolation.platform(connection).isEmpty() ? SELECT : SELECT + " LIMIT " + limit;
+        String sql = SqlDialect.platformOf(connection).isEmpty() ? SELECT : SELECT + " LIMIT " + limit;
         for (BranchState state : BranchState.values()) {
             if (!state.hasEnded() || state == BranchState.SENDING || keys.size() == limit) {
                 continue;

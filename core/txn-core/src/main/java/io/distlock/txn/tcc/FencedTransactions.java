@@ -3,6 +3,7 @@ package io.distlock.txn.tcc;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.jdbc.InnoDbSnapshot;
+import io.distlock.jdbc.SqlDialect;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.xa.ReportedMark;
 import java.sql.Connection;
@@ -146,7 +147,7 @@ final class FencedTransactions {
             if (InnoDbSnapshot.needsMark(connection)) {
                 InnoDbSnapshot.mark(connection);
             }
-            hasSearchPath = Isolation.platform(connection).equals("postgresql");
+            hasSearchPath = SqlDialect.platformOf(connection).equals("postgresql");
         }
         Check inState = inState(row.state(), connection, branch, mark);
         VerifiedTransactions home = verified;

@@ -1,7 +1,6 @@
 package io.distlock.txn.tcc;
 
 import io.distlock.jdbc.SqlDialect;
-import io.distlock.jdbc.UnsupportedDatabaseException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -14,16 +13,16 @@ final class Isolation {
     private Isolation() {}
 
     static boolean isMySql(Connection connection) throws SQLException {
-        return platform(connection).equals("mysql");
+        return SqlDialect.platformOf(connection).equals("mysql");
     }
 
     static boolean hasSharedLocks(Connection connection) throws SQLException {
-        return isMySql(connection) || platform(connection).equals("postgresql");
+        return isMySql(connection) || SqlDialect.platformOf(connection).equals("postgresql");
     }
 
     /** PostgreSQL never reads uncommitted rows, and asking for its level costs a round trip. */
     static boolean readsUncommitted(Connection connection) throws SQLException {
-        return !platform(connection).equals("postgresql")
+        return !SqlDialect.platformOf(connection).equals("postgresql")
                 && connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
     }
 
@@ -41,15 +40,6 @@ final class Isolation {
                     throw e;
                 }
             }
-        }
-    }
-
-    /** Empty for a database without a dialect, which gets standard SQL. */
-    static String platform(Connection connection) throws SQLException {
-        try {
-            return SqlDialect.of(connection).platform();
-        } catch (UnsupportedDatabaseException e) {
-            return "";
         }
     }
 }

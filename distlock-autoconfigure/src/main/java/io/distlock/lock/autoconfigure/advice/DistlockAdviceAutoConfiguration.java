@@ -7,6 +7,7 @@ import io.distlock.lock.interceptor.DistributedLockAdvisor;
 import io.distlock.lock.interceptor.DistributedLockValidator;
 import io.distlock.lock.interceptor.EarlyBeanValidator;
 import io.distlock.lock.interceptor.LockManagers;
+import io.distlock.spring.proxy.ProxyCreatorRegistrar;
 import io.distlock.spring.settings.ApplicationProblems;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -24,7 +25,7 @@ import org.springframework.core.env.Environment;
 /** Auto-configuration of {@link io.distlock.lock.DistributedLock}. Its proxies need no AspectJ. */
 @AutoConfiguration(after = DistlockAutoConfiguration.class)
 @ConditionalOnBean({LockEngines.class, LockManagers.class})
-@Import(LockProxyRegistrar.class)
+@Import(ProxyCreatorRegistrar.class)
 @ImportRuntimeHints(LockAnnotationRuntimeHints.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class DistlockAdviceAutoConfiguration {

@@ -2,11 +2,10 @@ package io.distlock.lock.interceptor.operation;
 
 import io.distlock.lock.OnBusy;
 import io.distlock.spring.KotlinResults;
+import io.distlock.spring.proxy.InterceptionRules;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.util.ClassUtils;
@@ -14,25 +13,16 @@ import org.springframework.util.ClassUtils;
 /** What a method must be so that its lock can be taken and held for as long as it works. */
 public final class MethodRules {
 
+    public static final InterceptionRules INTERCEPTION =
+            new InterceptionRules("lock", DistributedLockConfigurationException::new);
+
     /** Results of suspending functions that have an empty value. */
     private static final Set<String> SKIPPABLE = Set.of("kotlin.Unit", KotlinResults.FLOW, Optional.class.getName());
 
     private MethodRules() {}
 
     public static ReturnKind check(Method method, Class<?> targetClass, OnBusy onBusy) {
-        if (Modifier.isPrivate(method.getModifiers()) || Modifier.isStatic(method.getModifiers())) {
-            throw neverIntercepted(
-                    method,
-                    Modifier.isPrivate(method.getModifiers()) ? "private" : "static",
-                    "Make it a public method of the bean.");
-        }
-        if (Modifier.isFinal(method.getModifiers()) && !isOfInterface(method, targetClass)) {
-            throw neverIntercepted(method, "final", "Remove final from it.");
-        }
-        if (Modifier.isFinal(targetClass.getModifiers()) && targetClass.getInterfaces().length == 0) {
-            throw neverIntercepted(
-                    method, "in a final class", "Remove final from the class; a record is always final.");
-        }
+        INTERCEPTION.checkDeclaration(method, targetClass);
         Class<?> returnType = method.getReturnType();
         if (onBusy == OnBusy.SKIP && returnType.isPrimitive() && returnType != void.class) {
             throw new DistributedLockConfigurationException(
@@ -46,13 +36,6 @@ public final class MethodRules {
             checkSuspending(method, targetClass, onBusy);
         }
         return ReturnKind.of(method, targetClass).orElseThrow(() -> goesOnAfterReturn(method, targetClass));
-    }
-
-    public static DistributedLockConfigurationException neverIntercepted(Method method, String what, String action) {
-        return new DistributedLockConfigurationException(
-                method,
-                "it is %s, so a proxy cannot intercept it and it would run without its lock".formatted(what),
-                action);
     }
 
     private static void checkSuspending(Method method, Class<?> targetClass, OnBusy onBusy) {
@@ -82,10 +65,5 @@ public final class MethodRules {
                 KotlinResults.isSuspending(method)
                         ? "Await the result in the function, or return a Flow."
                         : "Return the result itself, CompletionStage, CompletableFuture, Mono or Flux.");
-    }
-
-    private static boolean isOfInterface(Method method, Class<?> targetClass) {
-        return Stream.of(ClassUtils.getAllInterfacesForClass(targetClass))
-                .anyMatch(type -> ClassUtils.hasMethod(type, method.getName(), method.getParameterTypes()));
     }
 }

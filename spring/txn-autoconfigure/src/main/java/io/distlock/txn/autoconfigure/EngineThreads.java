@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure;
 import io.distlock.concurrent.ApplicationLoader;
 import io.distlock.concurrent.BoundedExecutor;
 import io.distlock.concurrent.DaemonThreads;
+import io.distlock.concurrent.ThreadPools;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties.Participants;
 import java.time.Duration;
 import java.util.List;
@@ -33,9 +34,7 @@ final class EngineThreads {
     EngineThreads(String log, Participants settings, boolean virtual, List<TransactionEngineCustomizer> customizers) {
         this.settings = settings;
         this.customizers = customizers;
-        this.timer = new ScheduledThreadPoolExecutor(
-                TIMER_THREADS, DaemonThreads.numbered("distlock-txn-%s-timer-".formatted(log)));
-        timer.setRemoveOnCancelPolicy(true);
+        this.timer = ThreadPools.timer(TIMER_THREADS, DaemonThreads.numbered("distlock-txn-%s-timer-".formatted(log)));
         String prefix = "distlock-txn-%s-call-".formatted(log);
         this.callThreads = BoundedExecutor.onDemand(
                 virtual

@@ -2,6 +2,7 @@ package io.distlock.txn.log.jdbc;
 
 import io.distlock.concurrent.BoundedExecutor;
 import io.distlock.concurrent.DaemonThreads;
+import io.distlock.concurrent.ThreadPools;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -10,7 +11,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +47,7 @@ record JdbcRuntime(
         ThreadPoolExecutor heart = new ThreadPoolExecutor(
                 1, 1, IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS, new LinkedBlockingQueue<>(1), threads("-heart"));
         heart.allowCoreThreadTimeOut(true);
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads("-timer"));
-        timer.setRemoveOnCancelPolicy(true);
+        ScheduledExecutorService timer = ThreadPools.timer(1, threads("-timer"));
         return new JdbcRuntime(
                 workers,
                 heart,

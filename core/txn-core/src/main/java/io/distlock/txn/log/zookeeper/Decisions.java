@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.data.ACL;
@@ -75,7 +76,7 @@ final class Decisions {
                         .thenCompose(found -> found.isPresent()
                                 ? CompletableFuture.completedStage(new CommitResult.Decided(found.get()))
                                 : rounds > 1 ? commit(session, commit, create, rounds - 1) : unsettled(commit));
-            default -> CompletableFuture.failedStage(ZooKeeperFailures.unexpected(code, path(commit)));
+            default -> CompletableFuture.failedStage(KeeperException.create(code, path(commit)));
         });
     }
 
@@ -92,7 +93,7 @@ final class Decisions {
                         .thenCompose(found -> found.isPresent()
                                 ? CompletableFuture.completedStage(new Resolution.Recorded(found.get()))
                                 : rounds > 1 ? abort(session, abort, acl, rounds - 1) : unsettled(abort));
-            default -> CompletableFuture.failedStage(ZooKeeperFailures.unexpected(code, path(abort)));
+            default -> CompletableFuture.failedStage(KeeperException.create(code, path(abort)));
         });
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.jspecify.annotations.Nullable;
@@ -103,8 +104,7 @@ final class IncarnationManager {
                             Op.create(directory, data, ready.acl(), CreateMode.PERSISTENT)))
                     .thenCompose(code -> code == Code.OK
                             ? CompletableFuture.completedStage(own)
-                            : CompletableFuture.<OwnIncarnation>failedStage(
-                                    ZooKeeperFailures.unexpected(code, directory)));
+                            : CompletableFuture.<OwnIncarnation>failedStage(KeeperException.create(code, directory)));
         });
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.ACL;
 
@@ -80,7 +81,7 @@ final class LogRoot {
     private static CompletionStage<Code> create(Session session, String path, byte[] data, List<ACL> acl) {
         return session.create(path, data, acl).thenCompose(code -> switch (code) {
             case OK, NODEEXISTS -> CompletableFuture.completedStage(code);
-            default -> CompletableFuture.failedStage(ZooKeeperFailures.unexpected(code, path));
+            default -> CompletableFuture.failedStage(KeeperException.create(code, path));
         });
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
@@ -116,7 +117,7 @@ final class Owners implements Watcher {
                 session.delete(directory).thenCompose(code -> switch (code) {
                     case OK, NONODE -> CompletableFuture.completedStage(true);
                     case NOTEMPTY -> CompletableFuture.completedStage(false);
-                    default -> CompletableFuture.failedStage(ZooKeeperFailures.unexpected(code, directory));
+                    default -> CompletableFuture.failedStage(KeeperException.create(code, directory));
                 });
         });
     }

@@ -4,7 +4,6 @@ import io.distlock.concurrent.Stages;
 import io.distlock.txn.DecisionLogException;
 import java.util.Map;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.KeeperException.Code;
 
 /** Turns what ZooKeeper answers when something went wrong into an exception that says what can be done. */
 final class ZooKeeperFailures {
@@ -37,10 +36,5 @@ final class ZooKeeperFailures {
                     cause);
         }
         return new DecisionLogException("The decision log failed at %s: %s".formatted(name, cause), cause);
-    }
-
-    /** An answer that does not belong to the request, as if somebody else wrote below the log. */
-    static KeeperException unexpected(Code code, String path) {
-        return KeeperException.create(code, path);
     }
 }

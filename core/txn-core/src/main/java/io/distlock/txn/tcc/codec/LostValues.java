@@ -147,18 +147,10 @@ final class LostValues {
                 if (isState && field.trySetAccessible()) {
                     compare(
                             path + "." + field.getName(),
-                            valueOf(field, given),
-                            type.isInstance(read) ? valueOf(field, read) : null);
+                            ObjectState.read(field, given),
+                            type.isInstance(read) ? ObjectState.read(field, read) : null);
                 }
             }
-        }
-    }
-
-    private static @Nullable Object valueOf(Field field, Object object) {
-        try {
-            return field.get(object);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
         }
     }
 }

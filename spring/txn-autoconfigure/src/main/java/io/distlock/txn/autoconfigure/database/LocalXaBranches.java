@@ -2,7 +2,6 @@ package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
-import io.distlock.txn.autoconfigure.incoming.XaBranches;
 import io.distlock.txn.xa.OutcomeMarkers;
 import io.distlock.txn.xa.PreparedSiblings;
 import io.distlock.txn.xa.XaParticipant;
@@ -20,8 +19,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
-/** The XA resources of this service, and their outcome markers. Thread-safe. */
-public final class LocalXaBranches implements XaBranches {
+/** The XA resources of this service, and their outcome markers. Thread-safe; {@link #siblingsOf} and {@link #mark} block. */
+public final class LocalXaBranches {
 
     /** A database that can hold markers. */
     public record Database(XaParticipant participant, Callable<Connection> branchConnections, DataSource dataSource) {}
@@ -44,17 +43,16 @@ public final class LocalXaBranches implements XaBranches {
         this.initialization = initialization;
     }
 
-    @Override
+    /** Whether they may prepare branches. If not, a call can only read from them. */
     public boolean canPrepare() {
         return canPrepare;
     }
 
-    @Override
     public boolean isXa(String participant) {
         return participants.obtain().stream().map(XaParticipant::name).anyMatch(participant::equals);
     }
 
-    @Override
+    /** The XA branches that earlier calls of the same transaction have prepared. */
     public List<BranchId> siblingsOf(BranchId call) throws Exception {
         List<BranchId> siblings = new ArrayList<>();
         for (XaParticipant participant : participants.obtain()) {
@@ -63,7 +61,7 @@ public final class LocalXaBranches implements XaBranches {
         return siblings;
     }
 
-    @Override
+    /** Writes a marker that commits or rolls back with this thread's call; empty if there is no table for it. */
     public Optional<OutcomeMarkers.Marker> mark(BranchId call) throws Exception {
         Optional<OutcomeMarkers> routed = preferred.get().map(this::markersIn);
         List<OutcomeMarkers> candidates = Stream.concat(routed.stream(), Stream.ofNullable(lastUsed))

@@ -10,6 +10,7 @@ import io.distlock.spring.CallerContext;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.spring.IsolationGuard;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.autoconfigure.database.LocalXaBranches;
 import io.distlock.txn.autoconfigure.manager.CacheCallback;
 import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
@@ -40,7 +41,7 @@ final class CallCompletion implements EarlierCalls {
 
     private final SubordinateTransaction call;
     private final BranchCalls participants;
-    private final Optional<XaBranches> xa;
+    private final Optional<LocalXaBranches> xa;
 
     private final Set<Object> boundBefore =
             Set.copyOf(TransactionSynchronizationManager.getResourceMap().keySet());
@@ -51,7 +52,7 @@ final class CallCompletion implements EarlierCalls {
     private @Nullable DetachedCallbacks callbacks;
 
     /** To be created on the thread of the call, before its transaction begins. */
-    CallCompletion(SubordinateTransaction call, BranchCalls participants, Optional<XaBranches> xa) {
+    CallCompletion(SubordinateTransaction call, BranchCalls participants, Optional<LocalXaBranches> xa) {
         this.call = call;
         this.participants = participants;
         this.xa = xa;
@@ -84,7 +85,7 @@ final class CallCompletion implements EarlierCalls {
             return;
         }
         try {
-            boolean canMark = xa.filter(XaBranches::canPrepare).isPresent();
+            boolean canMark = xa.filter(LocalXaBranches::canPrepare).isPresent();
             marker = canMark ? xa.get().mark(call.branch()).orElse(null) : null;
             if (marker == null && !(callback.get() instanceof CacheCallback)) {
                 call.problems()

@@ -8,7 +8,6 @@ import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.Integration;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -82,11 +81,9 @@ public final class DistributedTransactionValidator implements BeanPostProcessor,
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         for (Method method : checkedMethods(bean)) {
-            if (AopUtils.isCglibProxy(bean) && Modifier.isFinal(method.getModifiers())) {
-                throw MethodRules.neverIntercepted(method, "final", "Remove final from it.");
-            }
+            MethodRules.INTERCEPTION.checkSubclassProxy(method, bean);
             if (AopUtils.isJdkDynamicProxy(bean) && DistributedTransactionAttributeSource.isAnnotated(method)) {
-                requireInInterface(method, bean);
+                MethodRules.INTERCEPTION.requireInInterface(method, bean);
             }
         }
         return bypasses.postProcessAfterInitialization(bean, beanName);
@@ -132,16 +129,5 @@ public final class DistributedTransactionValidator implements BeanPostProcessor,
         return MethodIntrospector.selectMethods(
                 type, (MethodFilter) method -> DistributedTransactionAttributeSource.findAnnotation(method, type)
                         .isPresent());
-    }
-
-    private static void requireInInterface(Method method, Object proxy) {
-        try {
-            AopUtils.selectInvocableMethod(method, proxy.getClass());
-        } catch (IllegalStateException e) {
-            throw MethodRules.neverIntercepted(
-                    method,
-                    "in no interface of its JDK proxy",
-                    "Declare it in an interface, or set spring.aop.proxy-target-class to true.");
-        }
     }
 }

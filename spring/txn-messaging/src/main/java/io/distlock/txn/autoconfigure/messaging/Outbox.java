@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.concurrent.DaemonThreads;
+import io.distlock.concurrent.ThreadPools;
 import io.distlock.diagnostics.Problems;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.ParticipantSource;
@@ -18,7 +19,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -129,8 +129,9 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
     @Override
     public void start() {
         prepare();
-        ThreadPoolExecutor senders = onDemand(THREADS_MAX, "distlock-txn-messages-");
-        ThreadPoolExecutor sweeps = onDemand(1, "distlock-txn-messages-sweep-");
+        Duration idle = Duration.ofMinutes(1);
+        ThreadPoolExecutor senders = ThreadPools.shrinking(THREADS_MAX, idle, named("distlock-txn-messages-"));
+        ThreadPoolExecutor sweeps = ThreadPools.shrinking(1, idle, named("distlock-txn-messages-sweep-"));
         ScheduledThreadPoolExecutor monitors =
                 new ScheduledThreadPoolExecutor(2, named("distlock-txn-messages-monitor-"));
         MessageRelay.Run run = relay.start(senders, sweeps);
@@ -164,14 +165,6 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
     @Override
     public boolean isRunning() {
         return threads != null;
-    }
-
-    /** The relay bounds the queue. */
-    private static ThreadPoolExecutor onDemand(int size, String prefix) {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), named(prefix));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     /** The threads do not inherit the thread locals of the request that happens to start them. */

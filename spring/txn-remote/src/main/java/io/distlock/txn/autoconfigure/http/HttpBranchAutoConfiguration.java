@@ -7,12 +7,12 @@ import io.distlock.txn.autoconfigure.CallableServices;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
+import io.distlock.txn.autoconfigure.database.LocalXaBranches;
 import io.distlock.txn.autoconfigure.incoming.BranchWatcher;
 import io.distlock.txn.autoconfigure.incoming.CallSupport;
 import io.distlock.txn.autoconfigure.incoming.CallWarnings;
 import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
-import io.distlock.txn.autoconfigure.incoming.XaBranches;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import io.distlock.txn.remote.OutgoingCalls;
 import io.distlock.txn.remote.RemoteKeys;
@@ -233,7 +233,7 @@ public final class HttpBranchAutoConfiguration {
             HttpBranchSettings settings,
             ObjectProvider<TransactionEngines> engines,
             ObjectProvider<SpringTransactionCoordinator> coordinator,
-            ObjectProvider<XaBranches> xa,
+            ObjectProvider<LocalXaBranches> xa,
             BranchWatcher watcher,
             ServiceLogs logs,
             DependentCalls dependentCalls,

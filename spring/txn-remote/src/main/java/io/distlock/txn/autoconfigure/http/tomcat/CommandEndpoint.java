@@ -1,14 +1,15 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
+import io.distlock.concurrent.ThreadPools;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.channels.SelectionKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -82,16 +83,9 @@ public final class CommandEndpoint extends NioEndpoint {
     public void startInternal() throws Exception {
         if (threads == null) {
             int processors = Runtime.getRuntime().availableProcessors(); // for TLS handshakes
-            ThreadPoolExecutor classifiers = new ThreadPoolExecutor(
-                    processors,
-                    processors,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    named("distlock-txn-classifier-"));
-            classifiers.allowCoreThreadTimeOut(true);
             threads = new Threads(
-                    classifiers,
+                    ThreadPools.shrinking(
+                            processors, Duration.ofSeconds(IDLE_SECONDS), named("distlock-txn-classifier-")),
                     Executors.newCachedThreadPool(named("distlock-txn-classifier-waiting-")),
                     withoutQueue(COMMAND_THREADS_MAX, "distlock-txn-command-"),
                     withoutQueue(Math.max(1, getMaxThreads()), "distlock-txn-later-call-"));

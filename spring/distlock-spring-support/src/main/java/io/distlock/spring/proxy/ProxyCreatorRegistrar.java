@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.advice;
+package io.distlock.spring.proxy;
 
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -6,7 +6,7 @@ import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.type.AnnotationMetadata;
 
 /** Makes sure that there is an auto-proxy creator, also with {@code spring.aop.auto=false}. */
-final class TransactionProxyRegistrar implements ImportBeanDefinitionRegistrar {
+public final class ProxyCreatorRegistrar implements ImportBeanDefinitionRegistrar {
 
     @Override
     public void registerBeanDefinitions(AnnotationMetadata importing, BeanDefinitionRegistry registry) {
