@@ -1,12 +1,6 @@
 package io.distlock.jdbc;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.Optional;
 
 /**
@@ -26,11 +20,6 @@ final class H2Dialect implements SqlDialect {
     }
 
     @Override
-    public String parameter(String type) {
-        return "CAST(? AS " + type + ")";
-    }
-
-    @Override
     public String now() {
         return "CURRENT_TIMESTAMP";
     }
@@ -43,16 +32,6 @@ final class H2Dialect implements SqlDialect {
     @Override
     public String nowMicros() {
         return "DATEDIFF(MICROSECOND, TIMESTAMP WITH TIME ZONE '1970-01-01 00:00:00+00', CURRENT_TIMESTAMP)";
-    }
-
-    @Override
-    public void setInstant(PreparedStatement statement, int index, Instant time) throws SQLException {
-        statement.setObject(index, OffsetDateTime.ofInstant(time, ZoneOffset.UTC));
-    }
-
-    @Override
-    public Instant getInstant(ResultSet row, int index) throws SQLException {
-        return row.getObject(index, OffsetDateTime.class).toInstant();
     }
 
     @Override

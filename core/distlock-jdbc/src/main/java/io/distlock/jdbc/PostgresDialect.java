@@ -1,12 +1,6 @@
 package io.distlock.jdbc;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -32,11 +26,6 @@ final class PostgresDialect implements SqlDialect {
     }
 
     @Override
-    public String parameter(String type) {
-        return "CAST(? AS " + type + ")";
-    }
-
-    @Override
     public String now() {
         return "clock_timestamp()";
     }
@@ -49,16 +38,6 @@ final class PostgresDialect implements SqlDialect {
     @Override
     public String nowMicros() {
         return "CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000000 AS BIGINT)";
-    }
-
-    @Override
-    public void setInstant(PreparedStatement statement, int index, Instant time) throws SQLException {
-        statement.setObject(index, OffsetDateTime.ofInstant(time, ZoneOffset.UTC));
-    }
-
-    @Override
-    public Instant getInstant(ResultSet row, int index) throws SQLException {
-        return row.getObject(index, OffsetDateTime.class).toInstant();
     }
 
     @Override

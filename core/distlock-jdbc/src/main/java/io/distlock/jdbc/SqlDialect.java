@@ -6,6 +6,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.Optional;
 
 /**
@@ -50,7 +52,9 @@ public interface SqlDialect {
      *
      * @param type {@code BIGINT} or {@code VARCHAR}
      */
-    String parameter(String type);
+    default String parameter(String type) {
+        return "CAST(? AS " + type + ")";
+    }
 
     /**
      * The present, by the clock of the database when the statement began or later, for a column of the type that the scripts of this
@@ -65,10 +69,14 @@ public interface SqlDialect {
     String nowMicros();
 
     /** Sets a parameter that is a time. */
-    void setInstant(PreparedStatement statement, int index, Instant time) throws SQLException;
+    default void setInstant(PreparedStatement statement, int index, Instant time) throws SQLException {
+        statement.setObject(index, OffsetDateTime.ofInstant(time, ZoneOffset.UTC));
+    }
 
     /** Reads a column that is a time. */
-    Instant getInstant(ResultSet row, int index) throws SQLException;
+    default Instant getInstant(ResultSet row, int index) throws SQLException {
+        return row.getObject(index, OffsetDateTime.class).toInstant();
+    }
 
     /**
      * Ends a SELECT that locks the rows of one table against changes until the end of the transaction. Others may lock them so too, where

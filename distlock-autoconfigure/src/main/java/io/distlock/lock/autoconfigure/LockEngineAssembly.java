@@ -7,6 +7,7 @@ import io.distlock.lock.VersionManager;
 import io.distlock.lock.VersionOptions;
 import io.distlock.lock.engine.LockEngine;
 import io.distlock.lock.engine.LockEngineOptions;
+import io.distlock.lock.engine.LockListeners;
 import io.distlock.lock.engine.VersionEngine;
 import io.distlock.lock.spi.LockStore;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.distlock.lock.spi.LockStore;
 import io.distlock.lock.spi.Owner;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
@@ -58,7 +59,7 @@ record EngineServices(
                 rules,
                 runtime,
                 clock,
-                new GuardedListener(options.listener()),
+                new LockListeners(List.of(options.listener())),
                 new LeaseRenewer(
                         store, clock, runtime.timer(), new RenewalWarnings(store.name(), clock, runtime.wallClock())),
                 new BackgroundReleases(store, rules, clock, runtime.timer()),

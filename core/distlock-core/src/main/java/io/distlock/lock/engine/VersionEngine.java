@@ -11,6 +11,7 @@ import io.distlock.lock.spi.Owner;
 import io.distlock.lock.spi.VersionStore;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -34,7 +35,7 @@ public final class VersionEngine implements VersionManager {
     private VersionEngine(VersionStore store, VersionOptions defaults, LockListener listener, VersionRuntime runtime) {
         this.store = store;
         this.defaults = defaults;
-        this.listener = new GuardedListener(listener);
+        this.listener = new LockListeners(List.of(listener));
         this.runtime = runtime;
         this.backoff = new Backoff(runtime.random());
         this.process = randomId();

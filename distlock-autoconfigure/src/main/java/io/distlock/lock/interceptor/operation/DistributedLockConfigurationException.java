@@ -2,10 +2,9 @@ package io.distlock.lock.interceptor.operation;
 
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.DistributedLockException;
+import io.distlock.spring.proxy.Findings;
 import java.io.Serial;
 import java.lang.reflect.Method;
-import java.util.Arrays;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link DistributedLock} method that cannot work as it is written: mend the annotation, the method or its settings. */
@@ -52,9 +51,6 @@ public class DistributedLockConfigurationException extends DistributedLockExcept
     }
 
     public static String describe(Method method) {
-        String parameters = Arrays.stream(method.getParameterTypes())
-                .map(Class::getSimpleName)
-                .collect(Collectors.joining(", ", "(", ")"));
-        return method.getDeclaringClass().getName() + "." + method.getName() + parameters;
+        return Findings.describe(method);
     }
 }

@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
 final class PreparedTransactions {
 
     private static final Logger log = LoggerFactory.getLogger(PreparedTransactions.class);
-    private static final String POSTGRES = "PostgreSQL";
     private static final String NO_RIGHT = "42501";
 
     private PreparedTransactions() {}

@@ -1,4 +1,4 @@
-package io.distlock.lock.autoconfigure;
+package io.distlock.lock.engine;
 
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
@@ -9,15 +9,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells several listeners; one that throws does not keep the others from being told. Thread-safe. */
-final class LockListeners implements LockListener {
+/**
+ * Tells several listeners, and logs what they throw, because an exception of a meter would end the renewal of all leases, or keep a lock
+ * from the call that has it. Not API. Thread-safe.
+ */
+public record LockListeners(List<LockListener> listeners) implements LockListener {
 
     private static final Logger log = LoggerFactory.getLogger(LockListeners.class);
 
-    private final List<LockListener> listeners;
-
-    LockListeners(List<LockListener> listeners) {
-        this.listeners = List.copyOf(listeners);
+    public LockListeners {
+        listeners = List.copyOf(listeners);
     }
 
     @Override
