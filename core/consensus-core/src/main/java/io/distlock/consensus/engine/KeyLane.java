@@ -27,7 +27,7 @@ import java.util.Queue;
  */
 final class KeyLane {
 
-    private final LaneSupport support;
+    private final PaxosRegister.Support support;
     private final Proposer proposer;
     private final AttemptLimit limit;
     private final Inbox inbox = new Inbox(this::fail);
@@ -37,7 +37,7 @@ final class KeyLane {
     private Optional<AttemptLimit.Turn> turn = Optional.empty();
     private long attemptBeganNanos;
 
-    KeyLane(LaneSupport support, Proposer proposer, AttemptLimit limit) {
+    KeyLane(PaxosRegister.Support support, Proposer proposer, AttemptLimit limit) {
         this.support = support;
         this.proposer = proposer;
         this.limit = limit;

@@ -197,15 +197,15 @@ public final class PaxosRegister extends RegisterCalls implements AutoCloseable 
         }
     }
 
-    private final class Support implements LaneSupport {
+    /** What a lane needs of the registers around it. Thread-safe. */
+    final class Support {
 
-        @Override
-        public Configuration configuration() {
+        Configuration configuration() {
             return configuration.get();
         }
 
-        @Override
-        public CompletionStage<Reply> send(Envelope envelope) {
+        /** Never throws; the stage may be complete already. */
+        CompletionStage<Reply> send(Envelope envelope) {
             try {
                 return nodes.get(envelope.seat()).send(envelope.request());
             } catch (RuntimeException e) {
@@ -213,49 +213,44 @@ public final class PaxosRegister extends RegisterCalls implements AutoCloseable 
             }
         }
 
-        @Override
-        public void answered(Reply reply, long roundTripNanos) {
+        /** Takes note of an answer and its round trip. */
+        void answered(Reply reply, long roundTripNanos) {
             backOff.observed(roundTripNanos);
             if (reply instanceof Reply.WrongEpoch newer) {
                 adopt(newer.configuration());
             }
         }
 
-        @Override
-        public void asking(Envelope first) {
+        /** Takes note that all acceptors are asked. */
+        void asking(Envelope first) {
             Request request = first.request();
             if (request instanceof Request.OfRegister of) {
                 runtime.listener().onRound(of.key(), phase(request));
             }
         }
 
-        @Override
-        public void preempted(Operation operation) {
+        /** Takes note that an attempt lost against a rival. */
+        void preempted(Operation operation) {
             runtime.listener().onConflict(operation.key());
         }
 
-        @Override
-        public long nanoTime() {
+        long nanoTime() {
             return runtime.nanoTime().getAsLong();
         }
 
-        @Override
-        public int attemptsMax() {
+        int attemptsMax() {
             return options.attemptsMax();
         }
 
-        @Override
-        public Cancellable afterOperationTimeout(Runnable task) {
+        Cancellable afterOperationTimeout(Runnable task) {
             return operationTimeouts.start(task);
         }
 
-        @Override
-        public Cancellable afterRoundTimeout(Runnable task) {
+        Cancellable afterRoundTimeout(Runnable task) {
             return roundTimeouts.start(task);
         }
 
-        @Override
-        public Cancellable afterBackOff(int attempts, Runnable task) {
+        Cancellable afterBackOff(int attempts, Runnable task) {
             try {
                 Future<?> timer = runtime.timer().schedule(task, backOff.delayNanos(attempts), TimeUnit.NANOSECONDS);
                 return () -> timer.cancel(false);
@@ -264,15 +259,13 @@ public final class PaxosRegister extends RegisterCalls implements AutoCloseable 
             }
         }
 
-        @Override
-        public void complete(Operation operation, RegisterResult result) {
+        void complete(Operation operation, RegisterResult result) {
             ended(operation);
             runtime.listener().onCompleted(operation.key(), result);
             callback(operation, () -> operation.result().complete(result));
         }
 
-        @Override
-        public void completeExceptionally(Operation operation, RuntimeException failure) {
+        void completeExceptionally(Operation operation, RuntimeException failure) {
             ended(operation);
             callback(operation, () -> operation.result().completeExceptionally(failure));
         }
