@@ -7,6 +7,7 @@ import io.distlock.lock.VersionManager;
 import io.distlock.lock.VersionOptions;
 import io.distlock.lock.engine.LockEngine;
 import io.distlock.lock.engine.LockEngineOptions;
+import io.distlock.lock.engine.LockListeners;
 import io.distlock.lock.engine.VersionEngine;
 import io.distlock.lock.spi.LockStore;
 import java.util.ArrayList;
@@ -17,39 +18,15 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** Puts engines together from their stores, the customizers and the listeners of the application. Thread-safe. */
-final class LockEngineAssembly {
+record LockEngineAssembly(
+        LockStores stores,
+        String process,
+        DistlockProperties properties,
+        ObjectProvider<LockEngineCustomizer> customizers,
+        ObjectProvider<LockListener> listeners,
+        Problems problems) {
 
     private static final Logger log = LoggerFactory.getLogger(LockEngineAssembly.class);
-
-    private final LockStores stores;
-    private final String process;
-    private final DistlockProperties properties;
-    private final ObjectProvider<LockEngineCustomizer> customizers;
-    private final Problems problems;
-    private final ObjectProvider<LockListener> listeners;
-
-    LockEngineAssembly(
-            LockStores stores,
-            String process,
-            DistlockProperties properties,
-            ObjectProvider<LockEngineCustomizer> customizers,
-            ObjectProvider<LockListener> listeners,
-            Problems problems) {
-        this.problems = problems;
-        this.stores = stores;
-        this.process = process;
-        this.properties = properties;
-        this.customizers = customizers;
-        this.listeners = listeners;
-    }
-
-    LockStores stores() {
-        return stores;
-    }
-
-    String process() {
-        return process;
-    }
 
     RunningEngine start(String name) {
         LockStoreFactory.Created created = stores.create(name);

@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
 import io.distlock.lock.spi.LockPage;
 import io.distlock.lock.spi.LockRecord;
@@ -17,21 +18,11 @@ import java.util.concurrent.CompletionStage;
  * Lists locks with SCAN, one master after the other. A page reads a bounded part of the keys, so it may be short or empty
  * and still not be the last. Thread-safe.
  */
-final class LockListing {
+record LockListing(RedisConnections connections, KeySpace keySpace, LockScripts scripts) {
 
     private static final int ROUNDS_MAX = 20;
     private static final int KEYS_PER_ROUND_MIN = 100;
     private static final int KEYS_PER_SPARSE_ROUND = 1000;
-
-    private final RedisConnections connections;
-    private final KeySpace keySpace;
-    private final LockScripts scripts;
-
-    LockListing(RedisConnections connections, KeySpace keySpace, LockScripts scripts) {
-        this.connections = connections;
-        this.keySpace = keySpace;
-        this.scripts = scripts;
-    }
 
     CompletionStage<LockPage> page(RedisCalls.Call<?> call, Optional<ListCursor> cursor, int limit) {
         return connections.masters().thenCompose(masters -> {
@@ -79,7 +70,7 @@ final class LockListing {
         if (RedisFailures.hasCode(failure, "WRONGTYPE") || RedisFailures.hasCode(failure, "DISTLOCK")) {
             return Optional.empty();
         }
-        throw new CompletionException(RedisFailures.causeOf(failure));
+        throw new CompletionException(Stages.cause(failure));
     }
 
     /** A page under way; its rounds come one after the other. */

@@ -1,5 +1,6 @@
 package io.distlock.txn.log;
 
+import io.distlock.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -8,13 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Sends many requests in batches, so that one call does not fill the queue of the server. */
-public final class BatchedRequests {
-
-    private final int size;
-
-    public BatchedRequests(int size) {
-        this.size = size;
-    }
+public record BatchedRequests(int size) {
 
     /** Those that were there, in their order; fails if one failed. */
     public <T, R> CompletionStage<List<R>> present(
@@ -28,13 +23,9 @@ public final class BatchedRequests {
             return CompletableFuture.completedStage(found);
         }
         int together = Math.min(size, wanted.size());
-        List<CompletableFuture<Optional<R>>> asked = new ArrayList<>();
-        for (T piece : wanted.subList(0, together)) {
-            asked.add(ask.apply(piece).toCompletableFuture());
-        }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenCompose(done -> {
+        return Stages.all(wanted.subList(0, together), ask).thenCompose(answers -> {
             List<R> all = new ArrayList<>(found);
-            asked.forEach(answer -> answer.join().ifPresent(all::add));
+            answers.forEach(answer -> answer.ifPresent(all::add));
             return after(wanted.subList(together, wanted.size()), ask, all);
         });
     }

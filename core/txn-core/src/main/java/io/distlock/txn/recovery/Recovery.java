@@ -1,5 +1,6 @@
 package io.distlock.txn.recovery;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.diagnostics.BackgroundJob;
 import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
@@ -53,32 +54,13 @@ public final class Recovery implements AutoCloseable {
     private boolean started;
 
     /**
-     * Recovery beside a coordinator.
+     * Creates the recovery that runs beside a coordinator.
      *
      * @param setup the same as the engine's
      * @param isOpenHere whether the engine still works on a transaction
-     */
-    public Recovery(EngineSetup setup, RecoveryOptions options, Predicate<TransactionId> isOpenHere) {
-        this(setup, options, isOpenHere, branch -> false);
-    }
-
-    /**
-     * Recovery that knows when some branches need not wait any longer.
-     *
      * @param isOverdue whether the deadline of a branch in doubt has certainly passed, so that its coordinator, which may live, has made up
      *     its mind or never will commit
-     */
-    public Recovery(
-            EngineSetup setup,
-            RecoveryOptions options,
-            Predicate<TransactionId> isOpenHere,
-            Predicate<BranchId> isOverdue) {
-        this(setup, options, isOpenHere, isOverdue, Optional.empty());
-    }
-
-    /**
-     * Recovery that also resolves branches whose transactions other services decide in their own logs. A {@link #pass} starts that work,
-     * but does not wait for it.
+     * @param foreignLogs the logs in which other services decide. A {@link #pass} starts to resolve their branches, but does not wait
      */
     public Recovery(
             EngineSetup setup,
@@ -165,19 +147,16 @@ public final class Recovery implements AutoCloseable {
     }
 
     private CompletionStage<Void> pass(Incarnation mine, List<Owner> all, RecoveryFindings findings) {
-        CompletableFuture<?>[] recovered = visits.select(all, mine.id()).stream()
-                .map(owner -> (owner.alive()
-                                ? owners.sweep(mine.id(), transaction -> !isOpenHere.test(transaction), findings)
-                                : owners.finish(owner.incarnation(), findings))
-                        .thenAccept(remaining -> visits.visited(owner, remaining))
-                        .exceptionally(failure -> {
-                            findings.failed(failure);
-                            return null;
-                        })
-                        .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?> recovered = Stages.all(visits.select(all, mine.id()), owner -> (owner.alive()
+                        ? owners.sweep(mine.id(), transaction -> !isOpenHere.test(transaction), findings)
+                        : owners.finish(owner.incarnation(), findings))
+                .thenAccept(remaining -> visits.visited(owner, remaining))
+                .exceptionally(failure -> {
+                    findings.failed(failure);
+                    return null;
+                }));
 
-        return CompletableFuture.allOf(recovered)
+        return recovered
                 .thenCompose(done -> inDoubt.resolve(mine.log(), all, findings))
                 .thenRun(() -> foreign.ifPresent(recovery -> recovery.startPasses(mine.log(), findings.inDoubt())));
     }

@@ -62,10 +62,6 @@ public final class ServiceLogServer {
     private final AtomicLong failures = new AtomicLong();
     private final AtomicLong declined = new AtomicLong();
 
-    public ServiceLogServer(RemoteRuntime runtime, RemoteOptions options, DecisionLog log) {
-        this(runtime, options, log, heuristic -> {});
-    }
-
     /** @param heuristics notified of the heuristic outcomes that other services report, including those that the log can no longer keep */
     public ServiceLogServer(
             RemoteRuntime runtime, RemoteOptions options, DecisionLog log, Consumer<Heuristic> heuristics) {
@@ -86,11 +82,11 @@ public final class ServiceLogServer {
         if (request.isEmpty()) {
             return refused(Refusal.of(Reason.UNKNOWN_COMMAND));
         }
-        SignedHeader.Read read = SignedHeader.COMMAND.read(runtime.keys(), commands, line);
-        if (read instanceof SignedHeader.Read.Refused rejected) {
+        Verified<Matcher> read = SignedHeader.COMMAND.read(runtime.keys(), commands, line);
+        if (read instanceof Verified.Refused<Matcher> rejected) {
             return refused(rejected.refusal());
         }
-        Matcher fields = ((SignedHeader.Read.Verified) read).fields();
+        Matcher fields = ((Verified.Accepted<Matcher>) read).value();
         if (!fields.group("to").equalsIgnoreCase(options.service())) {
             return refused(Refusal.of(Reason.OTHER_AUDIENCE, fields.group("to")));
         }

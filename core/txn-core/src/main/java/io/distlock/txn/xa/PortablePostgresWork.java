@@ -1,8 +1,8 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -11,19 +11,11 @@ import javax.transaction.xa.Xid;
  * The fallback for {@link PostgresWork} when the internal API of the driver is unavailable. It costs one more statement to detect a
  * transaction that the server has aborted, and does not detect COMMIT or ROLLBACK sent as SQL. As thread-safe as the connection.
  */
-final class PortablePostgresWork implements SessionWork {
-
-    private final Connection connection;
-
-    PortablePostgresWork(Connection connection) {
-        this.connection = connection;
-    }
+record PortablePostgresWork(Connection connection) implements SessionWork {
 
     @Override
     public void requireUnharmed() throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SELECT 1");
-        }
+        Sql.execute(connection, "SELECT 1");
     }
 
     /** Adds the check to the driver's resource, which would report an aborted transaction as prepared or committed. */
