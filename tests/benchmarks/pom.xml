@@ -143,6 +143,16 @@
     </dependency>
 
     <dependency>
+      <!-- this and the next for the benchmark "features"; without Spring Boot's module, no other application starts JPA -->
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+    </dependency>
+
+    <dependency>
       <!-- this and the next two for messages -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-kafka</artifactId>

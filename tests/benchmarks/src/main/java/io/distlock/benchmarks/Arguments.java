@@ -18,7 +18,7 @@ import org.springframework.boot.convert.DurationStyle;
  * <ul>
  *   <li>{@code --rounds=7}, {@code --seconds=2}: number and length of the turns of each contender
  *   <li>{@code --warm-up=12s}: longest warm-up of each contender
- *   <li>{@code --only=text}: only workloads whose title contains the text
+ *   <li>{@code --only=text}: only workloads whose title contains the text, which is a regular expression for {@code features}, {@code aged}, {@code waiting} and {@code outages}
  *   <li>{@code --uncontended}, {@code --peers}: see {@link LockSelection}
  *   <li>{@code --latency=1ms}: added round-trip time, for {@code database} and {@code redis}
  *   <li>{@code --databases=postgresql,mysql}: servers for {@code database}, {@code locked-transactions}, {@code overload} and the cleanup of {@code aged}; by default MySQL runs if {@code -Dmysql.home} is set

@@ -3,6 +3,7 @@ package io.distlock.benchmarks;
 import io.distlock.benchmarks.aged.Aged;
 import io.distlock.benchmarks.aged.MessageDelay;
 import io.distlock.benchmarks.faults.Faults;
+import io.distlock.benchmarks.features.Features;
 import io.distlock.benchmarks.lock.DatabaseLocks;
 import io.distlock.benchmarks.lock.LockedTransactions;
 import io.distlock.benchmarks.lock.QuorumLocks;
@@ -84,6 +85,7 @@ public final class Benchmarks {
         subjects.put("unannotated", new UnannotatedMethod());
         subjects.put("webflux", new PlainRequests(arguments.release()));
         subjects.put("annotations", new AnnotationCosts());
+        subjects.put("features", new Features());
         subjects.put("orders", new Orders());
         subjects.put("overload", new Overload(arguments.databases()));
         subjects.put("faults", new Faults(arguments.release(), arguments.orderInterval()));

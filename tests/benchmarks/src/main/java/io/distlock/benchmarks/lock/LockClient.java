@@ -1,7 +1,7 @@
 package io.distlock.benchmarks.lock;
 
 /** The locks of one library as one process has them, with connections of its own. Thread-safe. */
-interface LockClient extends AutoCloseable {
+public interface LockClient extends AutoCloseable {
 
     /** Runs a section while the calling thread has the lock; waits for it as long as it takes. */
     void run(String key, Runnable section) throws Exception;

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The same key on each server at once, held where a majority says so. For keys that nobody else wants. */
-final class RedlockStyle implements LockClient {
+public final class RedlockStyle implements LockClient {
 
     private static final String RELEASE =
             "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) else return 0 end";
@@ -22,7 +22,7 @@ final class RedlockStyle implements LockClient {
     private final List<StatefulRedisConnection<String, String>> connections;
     private final String release;
 
-    RedlockStyle(RedisClient client, List<String> uris) {
+    public RedlockStyle(RedisClient client, List<String> uris) {
         this.connections =
                 uris.stream().map(uri -> client.connect(RedisURI.create(uri))).toList();
         this.release = connections.stream()

@@ -11,9 +11,9 @@ import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** ShedLock's {@code JdbcTemplate} provider with database time. ShedLock does not wait, so this client polls. */
-record ShedLockJdbcLocks(HikariDataSource pool, LockProvider locks) implements LockClient {
+public record ShedLockJdbcLocks(HikariDataSource pool, LockProvider locks) implements LockClient {
 
-    static final String TABLE =
+    public static final String TABLE =
             """
             CREATE TABLE shedlock (
               name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP(3), locked_at TIMESTAMP(3), locked_by VARCHAR(255))
@@ -22,7 +22,7 @@ record ShedLockJdbcLocks(HikariDataSource pool, LockProvider locks) implements L
     private static final int IMMEDIATE_ATTEMPTS = 3;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    static ShedLockJdbcLocks on(HikariDataSource pool) {
+    public static ShedLockJdbcLocks on(HikariDataSource pool) {
         JdbcTemplateLockProvider.Configuration configuration = JdbcTemplateLockProvider.Configuration.builder()
                 .withJdbcTemplate(new JdbcTemplate(pool))
                 .usingDbTime()

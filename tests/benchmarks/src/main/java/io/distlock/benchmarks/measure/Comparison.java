@@ -91,20 +91,26 @@ public record Comparison(int rounds, Duration length, Duration warmUp, long daem
     }
 
     private void measure(String title, String unit, Map<String, Measurement> contenders) throws Exception {
+        report.add(title, unit, takeTurns(title, unit, contenders));
+    }
+
+    Map<String, Figures> takeTurns(String title, String unit, Map<String, Measurement> contenders) throws Exception {
         Map<String, Figures> figures = new LinkedHashMap<>();
         for (int round = 1; round <= rounds; round++) {
             for (Map.Entry<String, Measurement> contender : contenders.entrySet()) {
                 CpuTime before = CpuTime.now(daemon);
+                long allocatedBefore = Allocation.totalBytes();
                 Reading reading = contender.getValue().take(length);
+                long allocated = Allocation.totalBytes() - allocatedBefore;
                 CpuTime cpu = CpuTime.now(daemon).minus(before);
                 figures.computeIfAbsent(contender.getKey(), first -> new Figures())
-                        .add(new Round(reading, cpu));
+                        .add(new Round(reading, cpu, allocated));
                 report.progress(
                         "%s: round %d of %d, %s: %.0f %s",
                         title, round, rounds, contender.getKey(), reading.figure(), unit);
             }
         }
-        report.add(title, unit, figures);
+        return figures;
     }
 
     private void warmUp(Measurement contender) throws Exception {

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 final class Figures {
 
     /** One round: what was done, and what it cost. */
-    record Round(Reading reading, CpuTime cpu) {
+    record Round(Reading reading, CpuTime cpu, long allocatedBytes) {
 
         double figure() {
             return reading.figure();
@@ -22,6 +22,10 @@ final class Figures {
 
         double clientMicros() {
             return cpu.client().toNanos() / 1e3 / Math.max(1, reading.turns());
+        }
+
+        double kilobytes() {
+            return allocatedBytes / 1e3 / Math.max(1, reading.turns());
         }
 
         double serverMicros() {
@@ -41,6 +45,14 @@ final class Figures {
 
     double median(ToDoubleFunction<Round> value) {
         return sorted(rounds.stream().map(value::applyAsDouble).toList()).get(rounds.size() / 2);
+    }
+
+    /** The mean of a cost over all operations. Short rounds have no useful median, because CPU time advances in steps of 10 ms. */
+    double meanPerTurn(ToDoubleFunction<Round> cost) {
+        double total = rounds.stream()
+                .mapToDouble(round -> cost.applyAsDouble(round) * round.reading().turns())
+                .sum();
+        return total / Math.max(1, rounds.stream().mapToLong(round -> round.reading().turns()).sum());
     }
 
     /** The median of the ratios of the rounds, with the lowest and the highest. */

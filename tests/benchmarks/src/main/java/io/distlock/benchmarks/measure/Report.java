@@ -17,7 +17,7 @@ import java.util.Set;
 /** One table in Markdown and the raw figures of a subject, below {@code target/benchmarks}. Confined to one thread. */
 public final class Report {
 
-    private static final Path FOLDER = Path.of("target", "benchmarks");
+    static final Path FOLDER = Path.of("target", "benchmarks");
 
     private record Column(String title, String unit, Map<String, Figures> contenders) {
 
