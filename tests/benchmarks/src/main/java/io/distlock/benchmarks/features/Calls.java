@@ -32,7 +32,8 @@ final class Calls implements Measurement {
 
     /** Runs sections under a lock with a key for each thread, and checks that each call ran its section. */
     static Calls onOwnKeys(int threads, LockClient locks) {
-        List<String> keys = IntStream.range(0, threads).mapToObj(i -> "own-" + i).toList();
+        List<String> keys =
+                IntStream.range(0, threads).mapToObj(i -> "own-" + i).toList();
         Section section = new Section(threads);
         return new Calls(threads, thread -> locks.run(keys.get(thread), section), section::expectRuns);
     }

@@ -179,8 +179,7 @@ final class DatabaseLockRows {
     }
 
     private Sales plain() {
-        return applications.computeIfAbsent(
-                "", none -> start(Applications.withoutDistlock(Application.class), theirs));
+        return applications.computeIfAbsent("", none -> start(Applications.withoutDistlock(Application.class), theirs));
     }
 
     private Sales locked(String property) {
@@ -201,5 +200,4 @@ final class DatabaseLockRows {
                 .run(application.web(WebApplicationType.NONE), "spring.datasource.url=" + database.url())
                 .getBean(Sales.class);
     }
-
 }

@@ -73,7 +73,12 @@ public final class Features implements Subject {
             for (Row<G> row : rows) {
                 try (Measurement peer = row.baseline().apply(started);
                         Measurement distlock = row.distlock().apply(started)) {
-                    table.add(withServers.withWarmUp(warmUp), row.title(), row.target(), Map.entry(row.peer(), peer), distlock);
+                    table.add(
+                            withServers.withWarmUp(warmUp),
+                            row.title(),
+                            row.target(),
+                            Map.entry(row.peer(), peer),
+                            distlock);
                 }
                 warmUp = comparison.warmUp().dividedBy(4);
             }

@@ -27,7 +27,10 @@ final class Resources implements AutoCloseable {
     }
 
     ConfigurableApplicationContext run(SpringApplicationBuilder application, String... properties) {
-        return add(application.properties("logging.level.root=error").properties(properties).run());
+        return add(application
+                .properties("logging.level.root=error")
+                .properties(properties)
+                .run());
     }
 
     /** Starts a server that waits for no disk, which is the worst case for a library's overhead. */

@@ -95,7 +95,11 @@ final class TransactionRows {
         public int recorded(String request, List<Line> lines) throws NoSuchAlgorithmException {
             String digest = HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256").digest(json.writeValueAsBytes(lines)));
-            if (jdbc.update("INSERT INTO request VALUES (?, ?, ?) ON CONFLICT DO NOTHING", request, digest, lines.size())
+            if (jdbc.update(
+                            "INSERT INTO request VALUES (?, ?, ?) ON CONFLICT DO NOTHING",
+                            request,
+                            digest,
+                            lines.size())
                     == 1) {
                 sell(1);
                 return lines.size();
@@ -254,7 +258,11 @@ final class TransactionRows {
         Sales sales = side.sales();
         List<Line> lines = lines(records);
         return side.items()
-                .selling(1, 1, thread -> Calls.expect(records, method.send(sales, UUID.randomUUID().toString(), lines)));
+                .selling(
+                        1,
+                        1,
+                        thread -> Calls.expect(
+                                records, method.send(sales, UUID.randomUUID().toString(), lines)));
     }
 
     private static Row<TransactionRows> replay(int records) {
@@ -303,7 +311,10 @@ final class TransactionRows {
     private static Measurement steps(Side side, int count, int phases, IntConsumer step) {
         Sales sales = side.sales();
         return side.items()
-                .selling(1, count * phases, thread -> sales.steps(() -> IntStream.range(0, count).forEach(step)));
+                .selling(
+                        1,
+                        count * phases,
+                        thread -> sales.steps(() -> IntStream.range(0, count).forEach(step)));
     }
 
     private static Measurement calls(Side shop, Side stock, int port) {
@@ -314,10 +325,13 @@ final class TransactionRows {
                 .baseUrl("http://127.0.0.1:" + port)
                 .build();
         return stock.items()
-                .selling(1, 1, thread -> sales.around(() -> {
-                    jdbc.update(Items.SELL, 0);
-                    client.post().uri("/items/0").retrieve().toBodilessEntity();
-                }));
+                .selling(
+                        1,
+                        1,
+                        thread -> sales.around(() -> {
+                            jdbc.update(Items.SELL, 0);
+                            client.post().uri("/items/0").retrieve().toBodilessEntity();
+                        }));
     }
 
     private Measurement compensatingSteps() {

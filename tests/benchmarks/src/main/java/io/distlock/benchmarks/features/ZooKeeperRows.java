@@ -128,7 +128,8 @@ final class ZooKeeperRows {
                 "Lock with %d keys on ZooKeeper".formatted(keys.size()),
                 CURATOR,
                 group -> holding(key -> new InterProcessMultiLock(
-                        group.curator, keys.stream().map(item -> "/several/" + item).toList())),
+                        group.curator,
+                        keys.stream().map(item -> "/several/" + item).toList())),
                 group -> (key, section) -> group.locked.several(keys, section));
         return List.of(
                 exclusive.oneThread(),

@@ -50,9 +50,15 @@ final class Figures {
     /** The mean of a cost over all operations. Short rounds have no useful median, because CPU time advances in steps of 10 ms. */
     double meanPerTurn(ToDoubleFunction<Round> cost) {
         double total = rounds.stream()
-                .mapToDouble(round -> cost.applyAsDouble(round) * round.reading().turns())
+                .mapToDouble(
+                        round -> cost.applyAsDouble(round) * round.reading().turns())
                 .sum();
-        return total / Math.max(1, rounds.stream().mapToLong(round -> round.reading().turns()).sum());
+        return total
+                / Math.max(
+                        1,
+                        rounds.stream()
+                                .mapToLong(round -> round.reading().turns())
+                                .sum());
     }
 
     /** The median of the ratios of the rounds, with the lowest and the highest. */
