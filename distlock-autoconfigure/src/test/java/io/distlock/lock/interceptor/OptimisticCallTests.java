@@ -2,6 +2,7 @@ package io.distlock.lock.interceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.DistributedLock;
@@ -13,6 +14,7 @@ import io.distlock.lock.VersionManager;
 import io.distlock.lock.VersionedResource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -99,6 +101,48 @@ class OptimisticCallTests {
 
         assertThat(runs).hasValue(3);
         assertThat(rows()).isEqualTo(1);
+    }
+
+    @Test
+    void newCallWaitsForARetryInsteadOfDefeatingIt() {
+        FutureTask<?> rival = new FutureTask<>(() -> stock.insertPatiently(() -> {}), null);
+        Thread thread = new Thread(rival);
+
+        duringRetry(() -> {
+            thread.start();
+            await().atMost(TestTimeout.LIMIT)
+                    .until(() -> rival.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+        });
+
+        assertThat(rival).succeedsWithin(TestTimeout.LIMIT);
+        assertThat(rows()).isEqualTo(2);
+    }
+
+    @Test
+    void stalledRetryDelaysANewCallOnlyForItsBackoff() {
+        assertThatExceptionOfType(OptimisticConflictException.class)
+                .isThrownBy(() -> duringRetry(() -> onOtherThread(() -> stock.insertInOwnTransaction(() -> {}))));
+
+        assertThat(rows()).isEqualTo(1);
+    }
+
+    @Test
+    void readOnlyCallDoesNotWaitForARetry() {
+        duringRetry(() -> onOtherThread(() -> stock.readPatiently(() -> {})));
+
+        assertThat(rows()).isEqualTo(1);
+    }
+
+    @Test
+    void newCallDoesNotWaitForAFirstAttempt() {
+        stock.insertWithOneRetry(() -> {
+            if (runs.incrementAndGet() == 1) {
+                onOtherThread(() -> stock.insertPatiently(() -> {}));
+            }
+        });
+
+        assertThat(runs).hasValue(2);
+        assertThat(rows()).isEqualTo(2);
     }
 
     @Test
@@ -359,6 +403,22 @@ class OptimisticCallTests {
     private void conflict() {
         runs.incrementAndGet();
         commitOfAnother();
+    }
+
+    /** Runs the action in the second and last attempt of a call. */
+    private void duringRetry(Runnable action) {
+        stock.insertWithOneRetry(() -> {
+            if (runs.incrementAndGet() == 1) {
+                commitOfAnother();
+            } else {
+                action.run();
+            }
+        });
+    }
+
+    private static void onOtherThread(Runnable call) {
+        assertThat(CompletableFuture.runAsync(call, task -> new Thread(task).start()))
+                .succeedsWithin(TestTimeout.LIMIT);
     }
 
     private void commitOfAnother() {

@@ -32,6 +32,26 @@ class OptimisticStock {
         action.run();
     }
 
+    @Transactional
+    @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC, maxAttempts = 2, backoff = "1ms")
+    public void insertWithOneRetry(Runnable action) {
+        insertRow();
+        action.run();
+    }
+
+    @Transactional
+    @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC, maxAttempts = 1, backoff = "1m", waitTime = "1h")
+    public void insertPatiently(Runnable action) {
+        insertRow();
+        action.run();
+    }
+
+    @Transactional(readOnly = true)
+    @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC, backoff = "1m", waitTime = "1h")
+    public void readPatiently(Runnable action) {
+        action.run();
+    }
+
     @Transactional(propagation = Propagation.REQUIRES_NEW)
     @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC, maxAttempts = 4, backoff = "1ms")
     public void insertInNewTransaction(Runnable action) {

@@ -69,6 +69,10 @@ public final class OptimisticAttempt {
         worksUnderMark = true;
     }
 
+    boolean hasMarked() {
+        return mark != null;
+    }
+
     /** After the end: whether others may have begun before it. */
     boolean hasOutlivedItsMark() {
         return outlived;

@@ -74,10 +74,16 @@ public final class OptimisticCall {
     private @Nullable Object repeat() throws Throwable {
         WaitBudget budget = new WaitBudget(options.waitTime(), support.runtime().nanoTime());
         ConflictRetry retry = support.retries().begin(call.operation().name(), options);
+        boolean writes = !transactions.isReadOnly(call.invocation());
         for (int failures = 1; ; failures++) {
             OptimisticAttempt attempt = null;
-            OptimisticConflictException conflict;
+            OptimisticConflictException conflict = null;
+            RetryQueues.Turn turn = writes ? support.queues().enter(resource.key(), failures > 1) : null;
             try {
+                if (turn != null) {
+                    // The other half remains for a commit of another process, and for further attempts.
+                    turn.await(options.backoff(), new WaitBudget(budget.left().dividedBy(2), System::nanoTime));
+                }
                 attempt = attempt(budget.left());
                 Object result = rules.beginsTransaction() ? runFreely(attempt) : runMarked(attempt);
                 retry.succeeded();
@@ -87,6 +93,10 @@ public final class OptimisticCall {
                     throw e;
                 }
                 conflict = e;
+            } finally {
+                if (turn != null) {
+                    turn.end(conflict != null || (attempt != null && attempt.hasMarked()));
+                }
             }
             Optional<Duration> pause = retry.delayAfter(failures, conflict);
             if (pause.isEmpty() || !budget.allows(pause.get()) || !pause(pause.get())) {

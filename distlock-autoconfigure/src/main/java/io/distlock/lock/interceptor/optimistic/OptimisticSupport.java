@@ -5,17 +5,21 @@ import io.distlock.lock.interceptor.session.SessionCaches;
 
 /** What the advice needs for optimistic locks. */
 public record OptimisticSupport(
-        VersionManagers managers, ConflictRetries retries, VersionRuntime runtime, SessionCaches sessions) {
+        VersionManagers managers,
+        ConflictRetries retries,
+        VersionRuntime runtime,
+        SessionCaches sessions,
+        RetryQueues queues) {
 
     /** Real time, and our own retries. */
     public static OptimisticSupport of(VersionManagers managers) {
         VersionRuntime runtime = VersionRuntime.system();
         return new OptimisticSupport(
-                managers, ConflictRetries.jittered(runtime.random()), runtime, new SessionCaches());
+                managers, ConflictRetries.jittered(runtime.random()), runtime, new SessionCaches(), new RetryQueues());
     }
 
     /** The same, with other retries. */
     public OptimisticSupport withRetries(ConflictRetries other) {
-        return new OptimisticSupport(managers, other, runtime, sessions);
+        return new OptimisticSupport(managers, other, runtime, sessions, queues);
     }
 }

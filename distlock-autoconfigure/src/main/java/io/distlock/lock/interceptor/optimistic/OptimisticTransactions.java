@@ -20,6 +20,11 @@ public interface OptimisticTransactions {
         }
 
         @Override
+        public boolean isReadOnly(MethodInvocation invocation) {
+            return false;
+        }
+
+        @Override
         public void bind(OptimisticCallInTransaction call) {
             throw new IllegalStateException("There are no transactions");
         }
@@ -30,6 +35,9 @@ public interface OptimisticTransactions {
 
     /** Whether the method is declared to run in a transaction, and begins one where there is none. */
     boolean begins(Method method, Class<?> targetClass);
+
+    /** Whether the method is declared to run in a read-only transaction. */
+    boolean isReadOnly(MethodInvocation invocation);
 
     /** Ends the attempt with the active transaction. */
     void bind(OptimisticCallInTransaction call);

@@ -5,6 +5,7 @@ import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.IsolationGuard;
 import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
@@ -32,6 +33,14 @@ final class SpringOptimisticTransactions implements OptimisticTransactions {
                             TransactionDefinition.PROPAGATION_NESTED -> true;
                     default -> false;
                 };
+    }
+
+    @Override
+    public boolean isReadOnly(MethodInvocation invocation) {
+        Object target = invocation.getThis();
+        TransactionAttribute attribute = attributes.getTransactionAttribute(
+                invocation.getMethod(), target == null ? null : AopUtils.getTargetClass(target));
+        return attribute != null && attribute.isReadOnly();
     }
 
     @Override
