@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface PlainLockManager extends LockManager {
 
+    /** Blocks, but otherwise acts as {@link #acquireAsync}: the caller's transaction and sessions are not involved. */
+    default LockHandle acquireDetached(LockRequest request) {
+        return acquire(request);
+    }
+
     @Override
     default <T extends @Nullable Object, E extends Exception> T call(LockRequest request, LockedCallable<T, E> action)
             throws E {

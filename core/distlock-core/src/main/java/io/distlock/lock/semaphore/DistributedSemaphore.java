@@ -121,7 +121,7 @@ public final class DistributedSemaphore {
      * @throws LockNotAcquiredException if all were taken, an interrupt ended the wait, or the manager lets nobody wait
      */
     public Permit acquire() {
-        CompletableFuture<Permit> search = begin();
+        CompletableFuture<Permit> search = begin(true);
         try {
             return Waits.get(search, waitTime().plus(PATIENCE));
         } catch (ExecutionException e) {
@@ -146,11 +146,11 @@ public final class DistributedSemaphore {
      * wait; a permit that arrives after that is given back.
      */
     public CompletionStage<Permit> acquireAsync() {
-        return begin();
+        return begin(false);
     }
 
-    private CompletableFuture<Permit> begin() {
-        return new PermitSearch(locks, keys, runtime, waitTime(), this::failure).begin();
+    private CompletableFuture<Permit> begin(boolean mayBlock) {
+        return new PermitSearch(locks, keys, runtime, waitTime(), this::failure).begin(mayBlock);
     }
 
     /** A permit that came just before counts. */

@@ -3,11 +3,8 @@ package io.distlock.lock.semaphore;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockRequest;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * The locks of a semaphore: one for each permit, and the gate, which puts waiting calls in order. Their keys have an empty part, which no
@@ -33,11 +30,12 @@ final class PermitLocks {
     }
 
     /** All numbers in random order. */
-    List<Integer> shuffled(SemaphoreRuntime runtime) {
-        List<Integer> numbers =
-                new ArrayList<>(IntStream.range(0, permits).boxed().toList());
-        for (int i = permits - 1; i > 0; i--) {
-            Collections.swap(numbers, i, runtime.random().nextInt(i + 1));
+    int[] shuffled(SemaphoreRuntime runtime) {
+        int[] numbers = new int[permits];
+        for (int i = 1; i < permits; i++) {
+            int place = runtime.random().nextInt(i + 1);
+            numbers[i] = numbers[place];
+            numbers[place] = i;
         }
         return numbers;
     }

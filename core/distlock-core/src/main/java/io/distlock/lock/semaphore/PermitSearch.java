@@ -6,8 +6,10 @@ import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.LockStoreException;
+import io.distlock.lock.engine.PlainLockManager;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -53,23 +55,27 @@ final class PermitSearch {
         this.failure = failure;
     }
 
-    /** Begins; cancelling the future ends the search, and gives back what still comes. */
-    CompletableFuture<Permit> begin() {
+    /**
+     * Starts the search. Cancelling the future ends it, and releases a permit that arrives later.
+     *
+     * @param mayBlock whether this thread makes the first attempts itself, which saves a hand-over to a callback thread for each
+     */
+    CompletableFuture<Permit> begin(boolean mayBlock) {
         result.whenComplete((permit, thrown) -> end());
-        tryEach(keys.shuffled(runtime), 0, this::queueAtTheGate);
+        tryEach(keys.shuffled(runtime), 0, mayBlock, this::queueAtTheGate);
         return result;
     }
 
     /** One after the other, without waiting; a loop, as a store may answer at once. */
-    private void tryEach(List<Integer> numbers, int from, Runnable allBusy) {
-        for (int i = from; i < numbers.size(); i++) {
+    private void tryEach(int[] numbers, int from, boolean mayBlock, Runnable allBusy) {
+        for (int i = from; i < numbers.length; i++) {
             int next = i + 1;
-            int number = numbers.get(i);
-            CompletableFuture<LockHandle> answer = ask(keys.permit(number, Duration.ZERO));
+            int number = numbers[i];
+            CompletableFuture<LockHandle> answer = ask(keys.permit(number, Duration.ZERO), mayBlock);
             if (!answer.isDone()) {
                 answer.whenComplete((handle, thrown) -> {
                     if (isBusy(number, handle, thrown, allBusy)) {
-                        tryEach(numbers, next, allBusy);
+                        tryEach(numbers, next, false, allBusy);
                     }
                 });
                 return;
@@ -110,7 +116,7 @@ final class PermitSearch {
             result.completeExceptionally(failure.apply(null));
             return;
         }
-        ask(keys.gate(left)).whenComplete((handle, thrown) -> {
+        ask(keys.gate(left), false).whenComplete((handle, thrown) -> {
             if (handle == null) {
                 giveUp(causeOf(thrown));
             } else if (enter(handle)) {
@@ -121,14 +127,14 @@ final class PermitSearch {
 
     private void watch() {
         Duration left = left();
-        List<Integer> numbers = keys.shuffled(runtime);
+        int[] numbers = keys.shuffled(runtime);
         if (left.isZero()) {
             result.completeExceptionally(failure.apply(null));
-        } else if (numbers.size() <= WATCHED_MAX) {
+        } else if (numbers.length <= WATCHED_MAX) {
             watch(numbers, left);
         } else {
             Duration round = left.compareTo(ROUND) < 0 ? left : ROUND;
-            tryEach(numbers, 0, () -> watch(numbers.subList(0, WATCHED_MAX), round));
+            tryEach(numbers, 0, false, () -> watch(Arrays.copyOf(numbers, WATCHED_MAX), round));
         }
     }
 
@@ -136,10 +142,10 @@ final class PermitSearch {
      * In all these queues at once; the first permit that comes counts. Where every queue refuses at once, nobody can wait: the manager is
      * stopped, or has too many waiting calls. Asking again would recurse.
      */
-    private void watch(List<Integer> numbers, Duration round) {
+    private void watch(int[] numbers, Duration round) {
         List<CompletableFuture<@Nullable Throwable>> failures = new ArrayList<>();
         for (int number : numbers) {
-            failures.add(ask(keys.permit(number, round)).handle((handle, thrown) -> {
+            failures.add(ask(keys.permit(number, round), false).handle((handle, thrown) -> {
                 if (handle != null) {
                     take(number, handle);
                 }
@@ -174,8 +180,8 @@ final class PermitSearch {
         }
     }
 
-    private CompletableFuture<LockHandle> ask(LockRequest request) {
-        CompletableFuture<LockHandle> answer = send(request);
+    private CompletableFuture<LockHandle> ask(LockRequest request, boolean mayBlock) {
+        CompletableFuture<LockHandle> answer = send(request, mayBlock);
         boolean late;
         synchronized (this) {
             late = ended;
@@ -188,9 +194,11 @@ final class PermitSearch {
         return answer;
     }
 
-    private CompletableFuture<LockHandle> send(LockRequest request) {
+    private CompletableFuture<LockHandle> send(LockRequest request, boolean mayBlock) {
         try {
-            return locks.acquireAsync(request).toCompletableFuture();
+            return mayBlock && !Thread.currentThread().isInterrupted() && locks instanceof PlainLockManager plain
+                    ? CompletableFuture.completedFuture(plain.acquireDetached(request))
+                    : locks.acquireAsync(request).toCompletableFuture();
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

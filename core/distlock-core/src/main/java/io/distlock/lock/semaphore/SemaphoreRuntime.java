@@ -1,6 +1,6 @@
 package io.distlock.lock.semaphore;
 
-import java.security.SecureRandom;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -14,6 +14,7 @@ public record SemaphoreRuntime(LongSupplier nanoTime, RandomGenerator random) {
 
     /** The system's clock. */
     static SemaphoreRuntime system() {
-        return new SemaphoreRuntime(System::nanoTime, new SecureRandom());
+        return new SemaphoreRuntime(
+                System::nanoTime, () -> ThreadLocalRandom.current().nextLong());
     }
 }

@@ -11,19 +11,26 @@ import io.distlock.lock.LockMode;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.LockStoreException;
+import io.distlock.lock.engine.EngineRuntime;
 import io.distlock.lock.engine.LockEngine;
+import io.distlock.lock.engine.LockEngineOptions;
 import io.distlock.lock.engine.PlainLockManager;
 import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.ForwardingLockStore;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -200,6 +207,28 @@ class DistributedSemaphoreTests extends SemaphoreContract {
         engine.close();
 
         assertThat(search).failsWithin(TestTimeout.LIMIT).withThrowableOfType(ExecutionException.class);
+    }
+
+    @Test
+    void blockingCallTakesAFreePermitWithoutACallbackThread() {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        AtomicInteger callbacks = new AtomicInteger();
+        Executor counting = task -> {
+            callbacks.incrementAndGet();
+            timer.execute(task);
+        };
+        EngineRuntime runtime =
+                new EngineRuntime(timer, System::nanoTime, InstantSource.system(), counting, new Random(1));
+
+        try (LockEngine engine = LockEngine.start(store, LockEngineOptions.defaults(), runtime)) {
+            DistributedSemaphore.create(engine, LockRequest.of("calls"), 3)
+                    .acquire()
+                    .release();
+        } finally {
+            timer.shutdownNow();
+        }
+
+        assertThat(callbacks).hasValue(0);
     }
 
     @Test
