@@ -4,6 +4,7 @@ import io.distlock.lock.LockHandle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 
 /** Lets transactions and adapters read and change how long the engine's handles hold their locks. Ignores other handles. Not API. Thread-safe. */
 public final class HoldLimit {
@@ -41,6 +42,11 @@ public final class HoldLimit {
     /** Returns the lease that the store has granted for one exclusive lock. */
     public static Optional<Duration> grantedLease(LockHandle handle) {
         return handle instanceof HeldLock held ? Optional.of(held.grant().lease()) : Optional.empty();
+    }
+
+    /** Schedules the release of one exclusive lock on its engine's timer. Empty for another handle, or if the engine has ended. */
+    public static Optional<Future<?>> releaseAfter(LockHandle handle, Duration delay) {
+        return handle instanceof HeldLock held ? held.services().schedule(held::releaseAsync, delay) : Optional.empty();
     }
 
     /** Suspends the maximum hold time while a commit is pending. Idempotent. A lock that has expired stays lost. */

@@ -1,9 +1,11 @@
 package io.distlock.lock.shedlock;
 
 import io.distlock.lock.LockHandle;
+import io.distlock.lock.engine.HoldLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
@@ -18,7 +20,7 @@ final class ProvidedLock extends AbstractSimpleLock {
 
     private final LockHandle handle;
     private final Function<Duration, CompletableFuture<Void>> timer;
-    private final CompletableFuture<Void> tooLong;
+    private final Future<?> tooLong;
     private final CompletableFuture<Void> keptLongEnough;
     private final Consumer<LockConfiguration> onExtended;
 
@@ -34,8 +36,13 @@ final class ProvidedLock extends AbstractSimpleLock {
         this.timer = timer;
         this.onExtended = onExtended;
         this.keptLongEnough = keepFor.isZero() ? CompletableFuture.completedFuture(null) : timer.apply(keepFor);
-        this.tooLong = timer.apply(configuration.getLockAtMostFor());
-        tooLong.thenRun(handle::releaseAsync);
+        // The engine's timer already waits for an earlier renewal, so this task does not wake its thread.
+        this.tooLong = HoldLimit.releaseAfter(handle, configuration.getLockAtMostFor())
+                .orElseGet(() -> {
+                    CompletableFuture<Void> due = timer.apply(configuration.getLockAtMostFor());
+                    due.thenRun(handle::releaseAsync);
+                    return due;
+                });
     }
 
     @Override
