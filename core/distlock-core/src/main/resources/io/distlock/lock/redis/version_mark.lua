@@ -2,8 +2,6 @@
 -- ARGV margin ms, expected version, owner, lease ms
 -- Answers 1 marked, 0 conflict
 
---include grant
---include prelude
 --include version
 
 local expected, owner, lease_ms = tonumber(ARGV[2]), ARGV[3], tonumber(ARGV[4])

@@ -2,8 +2,6 @@
 -- ARGV margin ms, owner
 -- Answers 1 published, 0 not marked by this owner
 
---include grant
---include prelude
 --include version
 
 if redis.call('GET', MARK) ~= ARGV[2] then

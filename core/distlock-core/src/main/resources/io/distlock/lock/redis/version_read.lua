@@ -2,15 +2,13 @@
 -- ARGV margin ms, keep for ms
 -- Answers {1, version} or {0, lease left ms}
 
---include grant
---include prelude
 --include version
 
 local version = known()
 local marked = redis.call('EXISTS', MARK)
 if not version then
   -- a mark without a version means that the version was evicted: its owner still commits
-  version = stable_floor() + marked
+  version = STABLE_FLOOR + marked
   redis.call('SET', VERSION, int(version), 'PX', int(tonumber(ARGV[2]) + MARGIN_MS))
 elseif version % 2 == 1 and marked == 0 then
   redis.call('DEL', MARK)

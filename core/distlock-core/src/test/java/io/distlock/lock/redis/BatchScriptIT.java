@@ -26,7 +26,16 @@ class BatchScriptIT {
 
     /** Combinations of the parts that {@code compare_batch.lua} defines. */
     private static final List<String> WITHOUT_RECORD = List.of(
-            "free", "oldToken", "recentToken", "futureToken", "lastToken", "foreignToken", "listToken", "staleReaders");
+            "free",
+            "oldToken",
+            "expiringToken",
+            "lastingToken",
+            "recentToken",
+            "futureToken",
+            "lastToken",
+            "foreignToken",
+            "listToken",
+            "staleReaders");
 
     private static final List<String> WITH_RECORD = List.of(
             "own oldToken",
@@ -36,6 +45,7 @@ class BatchScriptIT {
             "heldByLongerName",
             "ownShare",
             "ownShare shared",
+            "expiredShare",
             "shared",
             "foreignRecord",
             "listRecord");

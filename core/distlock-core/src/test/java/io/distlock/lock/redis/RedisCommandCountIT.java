@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.RedisServer;
 import io.distlock.lock.LockKey;
+import io.distlock.lock.LockMode;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.engine.LockEngine;
 import io.distlock.lock.spi.AcquireCommand;
@@ -45,6 +46,18 @@ class RedisCommandCountIT {
 
             assertThat(calls(redis, "evalsha")).isEqualTo(2);
             assertThat(calls(redis, "eval")).isZero();
+        }
+    }
+
+    @Test
+    void uncontendedReadLockSkipsTheQueue() throws Exception {
+        try (RedisServer redis = RedisServer.start();
+                LockEngine engine = LockEngine.start(fixture.open(redis.uri(), PATIENT, () -> 0))) {
+            engine.acquire(LockRequest.of("price").withMode(LockMode.READ)).release();
+
+            assertThat(calls(redis, "time")).isEqualTo(2);
+            assertThat(calls(redis, "zrem")).isZero();
+            assertThat(engine.isLocked(LockKey.of("price"))).isFalse();
         }
     }
 

@@ -54,12 +54,18 @@ local parts = {
   heldByLongerName = function(keys, me) redis.call('SET', keys[1], me .. 'x|5|7|1|other') end,
   ownShare = share,
   shared = function(keys) share(keys, 'p2.other') end,
+  expiredShare = function(keys, me)
+    share(keys, me)
+    redis.call('ZADD', keys[5], '1700000000003', me)
+  end,
   staleReaders = function(keys) redis.call('ZADD', keys[5], 1, 'p2.other') end,
   queued = function(keys, me) queue(keys, me, FAR) end,
   waiter = function(keys) queue(keys, 'p3.waiter', FAR) end,
   waitingReader = function(keys) queue(keys, 'p3.reader', FAR .. 'r') end,
   deadWaiter = function(keys) queue(keys, 'p3.dead', '1') end,
   oldToken = function(keys) redis.call('SET', keys[2], '7') end,
+  expiringToken = function(keys) server.call('SET', keys[2], '7', 'PX', '5') end,
+  lastingToken = function(keys) server.call('SET', keys[2], '7', 'PX', '900000') end,
   recentToken = function(keys) redis.call('SET', keys[2], string.format('%.0f', NOW - 3)) end,
   futureToken = function(keys) redis.call('SET', keys[2], string.format('%.0f', NOW + 9e7)) end,
   lastToken = function(keys) redis.call('SET', keys[2], '9007199254740991') end,
