@@ -235,14 +235,14 @@ public final class ParticipantCalls implements BranchCalls {
         if (participants.containsKey(participant) && branchStore(participant) instanceof ServiceStore) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return call(stores.threadsOf(participant), "branches in doubt of " + participant, () -> of(participant)
+        return call(stores.threadsOf(participant), "branches in doubt of ", participant, () -> of(participant)
                 .inDoubt(limit));
     }
 
     @Override
     public CompletionStage<List<InDoubtBranch>> inDoubt(
             String participant, String log, Optional<BranchId> after, int limit) {
-        return call(stores.threadsOf(participant), "branches in doubt of " + participant, () -> of(participant)
+        return call(stores.threadsOf(participant), "branches in doubt of ", participant, () -> of(participant)
                 .inDoubt(log, after, limit));
     }
 
@@ -250,7 +250,8 @@ public final class ParticipantCalls implements BranchCalls {
     public CompletionStage<BranchesBelow> below(String participant, TransactionId transaction, String branch) {
         return call(
                 stores.threadsOf(participant),
-                "branches of %s below %s/%s".formatted(participant, transaction, branch),
+                "branches of ",
+                "%s below %s/%s".formatted(participant, transaction, branch),
                 () -> of(participant).below(transaction, branch));
     }
 
@@ -287,7 +288,7 @@ public final class ParticipantCalls implements BranchCalls {
     }
 
     private void later(ExecutorService threads, Runnable task) {
-        call(threads, "end of overdue work", Executors.callable(task));
+        call(threads, "end of ", "overdue work", Executors.callable(task));
     }
 
     private TransactionParticipant of(String name) {
@@ -343,7 +344,7 @@ public final class ParticipantCalls implements BranchCalls {
         };
         Duration limit = here.get();
         if (limit == null) {
-            return call(stores.threadsOf(branch.participant()), what + branch, timed(branch, logged));
+            return call(stores.threadsOf(branch.participant()), what, branch, timed(branch, logged));
         }
         here.remove(); // for this call only: what its answer leads to is done elsewhere
         return callHere(what, branch, logged, Math.min(limit.toNanos(), timeout.toNanos()));
@@ -418,7 +419,7 @@ public final class ParticipantCalls implements BranchCalls {
     }
 
     private <T extends @Nullable Object> CompletionStage<T> call(
-            ExecutorService threads, String what, Callable<T> call) {
+            ExecutorService threads, String what, Object subject, Callable<T> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         if (inCall.get() != null) {
             // a participant that runs a transaction of its own: were all threads in such, none were left for what they
@@ -440,7 +441,7 @@ public final class ParticipantCalls implements BranchCalls {
             ScheduledFuture<?> limit = timer.schedule(
                     () -> {
                         answer.completeExceptionally(
-                                new TimeoutException("No response to %s after %s".formatted(what, timeout)));
+                                new TimeoutException("No response to %s%s after %s".formatted(what, subject, timeout)));
                         running.cancel(true);
                     },
                     timeout.toNanos(),
