@@ -46,7 +46,9 @@ public final class HoldLimit {
 
     /** Schedules the release of one exclusive lock on its engine's timer. Empty for another handle, or if the engine has ended. */
     public static Optional<Future<?>> releaseAfter(LockHandle handle, Duration delay) {
-        return handle instanceof HeldLock held ? held.services().schedule(held::releaseAsync, delay) : Optional.empty();
+        return handle instanceof HeldLock held
+                ? held.services().schedule(handle::releaseAsync, delay)
+                : Optional.empty();
     }
 
     /** Suspends the maximum hold time while a commit is pending. Idempotent. A lock that has expired stays lost. */
