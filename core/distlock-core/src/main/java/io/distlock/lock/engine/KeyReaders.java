@@ -35,7 +35,7 @@ final class KeyReaders implements Waiter.Place {
             if (retired) {
                 return false;
             }
-            for (SharedReadGrant grant : grants) {
+            for (SharedReadGrant grant : List.copyOf(grants)) { // one that finds its lease expired removes itself
                 if (grant.admits(waiter)) {
                     return true;
                 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockLostException;
+import io.distlock.lock.LockMode;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.ReleaseOutcome;
@@ -28,6 +29,19 @@ class VirtualLocksTests {
     @AfterEach
     void close() {
         locks.close();
+    }
+
+    @Test
+    void readerIsTheFirstToNoticeThatTheSharedGrantHasExpired() {
+        LockRequest read = LockRequest.of("catalog").withMode(LockMode.READ);
+        LockHandle first = locks.process("a").acquire(read);
+        locks.pause("a");
+        locks.advance(LockRequest.DEFAULT_LEASE_TIME);
+
+        LockHandle second = locks.process("a").acquire(read);
+
+        assertThat(first.isValid()).isFalse();
+        assertThat(second.isValid()).isTrue();
     }
 
     @Test
