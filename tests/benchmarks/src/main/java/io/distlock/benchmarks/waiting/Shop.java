@@ -10,6 +10,7 @@ import io.distlock.devservers.RedisNode;
 import io.distlock.devservers.TestTimeout;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -64,7 +65,13 @@ final class Shop implements AutoCloseable {
 
     /** Starts only the order service, which calls the stock service on this port. */
     ConfigurableApplicationContext startOrders(int calledPort) {
-        services.push(run(Orders.class, arguments(ORDERS, orderPort, calledPort)));
+        return startOrders(calledPort, List.of());
+    }
+
+    ConfigurableApplicationContext startOrders(int calledPort, List<String> moreArguments) {
+        String[] all = Stream.concat(Stream.of(arguments(ORDERS, orderPort, calledPort)), moreArguments.stream())
+                .toArray(String[]::new);
+        services.push(run(Orders.class, all));
         return services.element();
     }
 

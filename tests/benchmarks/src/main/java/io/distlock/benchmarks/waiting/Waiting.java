@@ -47,7 +47,12 @@ public final class Waiting implements Subject {
         cases.put("retry-pool-10", new RetriedOrders(Shop.DEFAULT_POOL_SIZE, 0.8));
         cases.put("retry-pool-20", new RetriedOrders(20, 0.8));
         cases.put("full-server", new FullServer());
-        cases.put("locked-calls", new LockedCalls());
+        cases.put("locked-calls", new LockedCalls(500, Orders.Caller::recordAll));
+        List<String> fencing = List.of("--distlock.fencing.jdbc.enabled=true", "--distlock.initialize-schema=always");
+        cases.put("locked-calls-fenced", new LockedCalls(50, Orders.Caller::recordAll, fencing));
+        cases.put("locked-calls-audited", new LockedCalls(200, Orders.Caller::recordAllWithAudit));
+        cases.put("locked-calls-callbacks", new LockedCalls(300, Orders.Caller::recordAllWithCallbacks));
+        cases.put("optimistic-calls", new LockedCalls(200, Orders.Caller::recordAllOptimistically));
         cases.put("service-unreachable", new ReturningService(false));
         cases.put("service-restart", new ReturningService(true));
         return cases;
