@@ -20,6 +20,14 @@ public interface RenewableSource extends XaSource {
         return !hasCapacity();
     }
 
+    /**
+     * Returns how many sessions can be opened without waiting for a login. If there is none, it starts a login in the background. A source
+     * that cannot do that sets no limit. Does not block.
+     */
+    default int requestSpare() {
+        return Integer.MAX_VALUE;
+    }
+
     /** Whether sessions are borrowed from the application's pool, which reuses their connections. */
     default boolean isShared() {
         return false;

@@ -126,6 +126,15 @@ final class SessionRenewal {
         return session;
     }
 
+    boolean hasSessions() {
+        return !generations.isEmpty();
+    }
+
+    /** See {@link RenewableSource#requestSpare}. */
+    int requestSpare() {
+        return source instanceof RenewableSource renewable ? renewable.requestSpare() : Integer.MAX_VALUE;
+    }
+
     boolean isPossible() {
         return source instanceof RenewableSource;
     }

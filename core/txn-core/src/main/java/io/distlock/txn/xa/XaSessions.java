@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import javax.transaction.xa.XAException;
@@ -30,6 +32,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(XaSessions.class);
     private static final long LOOK_MILLIS = 100;
+    private static final long SPARE_POLL_MILLIS = 10;
 
     /** Behind a pooler, a session survives the restart or move that changes the location and the scope. */
     private static final long LOCATION_AGE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -44,12 +47,14 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     private final LongSupplier nanoTime;
     private final Semaphore permits;
     private final Map<BranchId, Ending> endings = new ConcurrentHashMap<>();
-    private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
+    private final BlockingDeque<Idle> idle = new LinkedBlockingDeque<>(); // bounded by the permits
+    private final AtomicInteger connecting = new AtomicInteger();
     private final SynchronousStandby standby = new SynchronousStandby();
     private volatile String scope = "";
     private volatile @Nullable String location;
     private volatile @Nullable List<String> initialGrants;
     private volatile long locatedNanos;
+    private volatile @Nullable SQLException lastLoginFailure;
     private volatile boolean closed;
 
     XaSessions(String name, XaSource source, XaOptions options, LongSupplier nanoTime) {
@@ -238,7 +243,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     }
 
     private <T> T call(SessionCall<T> call, Ending ending) throws Exception {
-        XaSource.Session session = take();
+        XaSource.Session session = take(ending);
         long startNanos = nanoTime.getAsLong();
         boolean usable = false;
         try {
@@ -434,14 +439,41 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         closeIdle();
     }
 
-    private XaSource.Session take() throws Exception {
-        for (Idle present = idle.poll(); present != null; present = idle.poll()) {
-            if (!roles.isExpired(present.session()) && renewal.isCurrent(present.session())) {
-                return present.session();
+    /**
+     * Blocks for a login only if no session is open or being opened, because a pool retries a refused login for seconds. Otherwise, it waits
+     * for a freed session or the source's spare, and fails with the only login.
+     */
+    @SuppressWarnings("ReferenceEquality") // each failure is another object
+    private XaSource.Session take(Ending ending) throws Exception {
+        SQLException earlierFailure = lastLoginFailure;
+        for (long waitMillis = 0; ; ending.requireTime()) {
+            Idle present = waitMillis == 0 ? idle.poll() : idle.poll(waitMillis, TimeUnit.MILLISECONDS);
+            if (present != null) {
+                if (!roles.isExpired(present.session()) && renewal.isCurrent(present.session())) {
+                    return present.session();
+                }
+                close(present.session());
+                continue;
             }
-            close(present.session());
+            int others = connecting.get();
+            boolean isAlone = others == 0 && !renewal.hasSessions();
+            SQLException failure = lastLoginFailure;
+            if (isAlone && failure != null && failure != earlierFailure) {
+                throw failure;
+            }
+            if (!isAlone && renewal.requestSpare() <= others) {
+                waitMillis = SPARE_POLL_MILLIS;
+            } else if (connecting.compareAndSet(others, others + 1)) {
+                try {
+                    return connect();
+                } catch (SQLException e) {
+                    lastLoginFailure = Thread.currentThread().isInterrupted() ? lastLoginFailure : e;
+                    throw e;
+                } finally {
+                    connecting.decrementAndGet();
+                }
+            }
         }
-        return connect();
     }
 
     private XaSource.Session connect() throws Exception {

@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import com.zaxxer.hikari.SQLExceptionOverride;
+import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.Credentials;
 import com.zaxxer.hikari.util.DriverDataSource;
 import io.distlock.jdbc.SqlFailure;
@@ -114,8 +115,27 @@ final class HikariPools {
     static void evictConnections(DataSource reserved) {
         HikariPoolMXBean started = ((HikariDataSource) reserved).getHikariPoolMXBean();
         if (started != null) {
+            ((HikariDataSource) reserved).setMinimumIdle(0); // withdraws a request for a spare
             started.softEvictConnections();
         }
+    }
+
+    /** HikariCP logs in only for a waiting caller or a minimum size, which its next caller lifts. It pauses between failed attempts. */
+    static int requestSpare(DataSource reserved) {
+        HikariDataSource pool = (HikariDataSource) reserved;
+        if (!(pool.getHikariPoolMXBean() instanceof HikariPool started)) {
+            return 1; // the first caller starts the pool
+        }
+        int idle = started.getIdleConnections();
+        if (idle == 0) {
+            pool.setMinimumIdle(1);
+            try {
+                started.addBagItem(1); // its housekeeper would take up to 30 s
+            } catch (LinkageError changedVersion) {
+                return Integer.MAX_VALUE;
+            }
+        }
+        return idle;
     }
 
     private static boolean isMySql(String url) {

@@ -97,6 +97,11 @@ public final class ReservedPool implements AutoCloseable {
         return HikariPools.lifetimeOf(dataSource);
     }
 
+    /** Returns how many connections need no login. If there is none, the pool opens one in the background. Does not block. */
+    public int requestSpare() {
+        return HikariPools.requestSpare(dataSource);
+    }
+
     /** Closes the connections now, or when they are returned. The pool opens new ones on demand. */
     public void disconnect() {
         HikariPools.evictConnections(dataSource);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.RETURNS_MOCKS;
+import static org.mockito.Mockito.mock;
 
 import com.alibaba.druid.pool.DruidDataSource;
 import com.zaxxer.hikari.HikariDataSource;
@@ -16,6 +18,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -100,6 +103,24 @@ class ReservedPoolIT {
             assertThat(logins).hasValue(1);
             assertThat(reserved.dataSource().unwrap(HikariDataSource.class).getMinimumIdle())
                     .isZero();
+        }
+    }
+
+    @Test
+    void spareIsOpenedInTheBackgroundAndNotReplacedAfterADisconnect() throws SQLException {
+        try (ReservedPool reserved = ReservedPool.over(server.dataSource(), "test", 2, TestTimeout.LIMIT)
+                        .orElseThrow()
+                        .withHousekeeper(mock(ScheduledExecutorService.class, RETURNS_MOCKS));
+                Connection busy = reserved.dataSource().getConnection()) {
+            HikariDataSource pool = reserved.dataSource().unwrap(HikariDataSource.class);
+
+            assertThat(reserved.requestSpare()).isZero();
+            await().atMost(TestTimeout.LIMIT)
+                    .until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 1);
+            assertThat(reserved.requestSpare()).isOne();
+
+            reserved.disconnect();
+            assertThat(pool.getMinimumIdle()).isZero();
         }
     }
 

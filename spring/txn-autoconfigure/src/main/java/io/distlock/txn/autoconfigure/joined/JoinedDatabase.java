@@ -148,6 +148,11 @@ final class JoinedDatabase implements AutoCloseable {
         }
 
         @Override
+        public int requestSpare() {
+            return reserved.obtain().map(ReservedPool::requestSpare).orElse(Integer.MAX_VALUE);
+        }
+
+        @Override
         public boolean isShared() {
             return reserved.obtain().isEmpty();
         }
