@@ -27,7 +27,8 @@ sealed interface HandleTree {
     /** Entries that may be for a lock, among others. */
     List<Entry> near(int hash, int depth);
 
-    void addTo(List<Entry> all);
+    /** Adds the entries, except those of parts that it shares with another tree. */
+    void addTo(List<Entry> all, HandleTree other);
 
     /** Few entries, or those whose hash codes are the same. */
     record Leaf(List<Entry> entries) implements HandleTree {
@@ -61,8 +62,11 @@ sealed interface HandleTree {
         }
 
         @Override
-        public void addTo(List<Entry> all) {
-            all.addAll(entries);
+        @SuppressWarnings("ReferenceEquality") // equal parts need not be shared
+        public void addTo(List<Entry> all, HandleTree other) {
+            if (other != this) {
+                all.addAll(entries);
+            }
         }
     }
 
@@ -89,9 +93,12 @@ sealed interface HandleTree {
         }
 
         @Override
-        public void addTo(List<Entry> all) {
-            zero.addTo(all);
-            one.addTo(all);
+        @SuppressWarnings("ReferenceEquality") // equal parts need not be shared
+        public void addTo(List<Entry> all, HandleTree other) {
+            if (other != this) {
+                zero.addTo(all, other instanceof Branch branch ? branch.zero : EMPTY);
+                one.addTo(all, other instanceof Branch branch ? branch.one : EMPTY);
+            }
         }
 
         private static boolean isOne(int hash, int depth) {

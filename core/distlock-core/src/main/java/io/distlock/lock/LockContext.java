@@ -100,7 +100,7 @@ public final class LockContext {
             rest = rest.outer;
         }
         List<HandleTree.Entry> entries = new ArrayList<>();
-        rest.tree.addTo(entries);
+        rest.tree.addTo(entries, HandleTree.EMPTY);
         handles.addAll(innermostFirst(entries));
         return Collections.unmodifiableList(handles);
     }
@@ -116,15 +116,19 @@ public final class LockContext {
                 .toList());
     }
 
+    /** The handles that another context lacks, the innermost first. If one derives from the other, only their differences cost time. */
+    public List<LockHandle> handlesNotIn(LockContext other) {
+        List<HandleTree.Entry> entries = new ArrayList<>();
+        all().addTo(entries, other.tree);
+        entries.removeIf(entry -> other.contains(entry.handle()));
+        return innermostFirst(entries);
+    }
+
     /** Makes this context the one of the calling thread until the scope is closed there; then the one before is back. */
     public Scope attach() {
         LockContext previous = current();
         LockContext attached = new LockContext(tree, added, innermost, outer); // another one for each scope
-        return attached.attach(previous, () -> {
-            List<LockHandle> fresh = new ArrayList<>(handles());
-            fresh.removeIf(previous::contains);
-            return fresh;
-        });
+        return attached.attach(previous, () -> handlesNotIn(previous));
     }
 
     /** Adds a handle to the context of the calling thread until the scope is closed there. */

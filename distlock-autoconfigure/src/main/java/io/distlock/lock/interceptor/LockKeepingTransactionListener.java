@@ -1,16 +1,12 @@
 package io.distlock.lock.interceptor;
 
-import io.distlock.lock.interceptor.call.AnnotatedLock;
 import io.distlock.lock.interceptor.call.AnnotatedLocks;
+import io.distlock.lock.interceptor.call.Completion;
 import io.distlock.lock.interceptor.call.OpenTransactions;
-import io.distlock.spring.IsolationGuard;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.ReactiveTransaction;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Keeps locks until the transactions that began under them have completed. Most have when the annotated method returns. Exceptions are a
@@ -28,7 +24,10 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
 
     @Override
     public void beforeBegin(TransactionExecution transaction) {
-        transactions.beforeBegin(transaction, annotatedLocks.onThread());
+        // An idle lock is released on this thread, so only a reactive commit can overlap with that.
+        transactions.beforeBegin(
+                transaction,
+                transaction instanceof ReactiveTransaction ? annotatedLocks.onThread() : annotatedLocks.exceptIdle());
     }
 
     @Override
@@ -62,34 +61,9 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
     }
 
     private void keepUntilCompletion(TransactionExecution transaction) {
-        if (transaction instanceof ReactiveTransaction) {
-            return; // the synchronizations of the thread belong to another transaction
-        }
-        List<AnnotatedLock> locks = annotatedLocks.onThread();
-        if (!locks.isEmpty() && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new Completion(locks, transaction.isReadOnly()));
-            locks.forEach(AnnotatedLock::completionPending);
-        }
-    }
-
-    /** Compared by identity: a distributed transaction holds one for each local transaction, and Spring drops equal ones. */
-    private static final class Completion implements TransactionSynchronization, IsolationGuard {
-
-        private final List<AnnotatedLock> locks;
-        private final boolean isReadOnly;
-
-        Completion(List<AnnotatedLock> locks, boolean isReadOnly) {
-            this.locks = locks;
-            this.isReadOnly = isReadOnly;
-        }
-
-        @Override
-        public void afterCompletion(int status) {
-            if (status == STATUS_COMMITTED && !isReadOnly) {
-                locks.forEach(AnnotatedLock::written);
-            }
-            locks.forEach(lock -> lock.transactionEnded(status == STATUS_ROLLED_BACK));
-            locks.forEach(AnnotatedLock::completed);
+        // For a reactive transaction, the synchronizations of the thread belong to another one.
+        if (!(transaction instanceof ReactiveTransaction)) {
+            Completion.register(transaction, annotatedLocks);
         }
     }
 }

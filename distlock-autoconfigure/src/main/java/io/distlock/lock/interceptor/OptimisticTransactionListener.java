@@ -22,7 +22,7 @@ public final class OptimisticTransactionListener implements TransactionExecution
 
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
-        attempts.forEach(OptimisticAttempt::transactionBegun);
+        attempts.transactionBegun();
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.distlock.spring;
 
+import java.sql.Connection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -22,11 +24,9 @@ public interface DeferredCommit {
         return isSpringTransactionActive() || joining().isPresent();
     }
 
-    /** The synchronizations of the {@linkplain #isTransactionActive active transaction}. */
-    static List<TransactionSynchronization> activeSynchronizations() {
-        return withoutSpringTransaction()
-                .map(DeferredCommit::synchronizations)
-                .orElseGet(TransactionSynchronizationManager::getSynchronizations);
+    /** The distributed transaction that work on this thread joins, unless Spring has a transaction there. */
+    static Optional<DeferredCommit> withoutSpringTransaction() {
+        return isSpringTransactionActive() ? Optional.empty() : joining();
     }
 
     /** Adds a synchronization to the {@linkplain #isTransactionActive active transaction}. */
@@ -50,6 +50,12 @@ public interface DeferredCommit {
 
     boolean defers(TransactionExecution transaction);
 
+    /**
+     * Returns a map for notes about the locks that a connection has taken in its database. Later connections to the same branch and schema get
+     * the same map, which is emptied when a rollback may have released them. Any other connection gets a new one.
+     */
+    Map<Object, Object> notesOf(Connection connection);
+
     /** Those that were {@linkplain #add added}. */
     List<TransactionSynchronization> synchronizations();
 
@@ -59,10 +65,6 @@ public interface DeferredCommit {
     private static boolean isSpringTransactionActive() {
         return TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionSynchronizationManager.isActualTransactionActive();
-    }
-
-    private static Optional<DeferredCommit> withoutSpringTransaction() {
-        return isSpringTransactionActive() ? Optional.empty() : joining();
     }
 
     private static Optional<DeferredCommit> bound() {

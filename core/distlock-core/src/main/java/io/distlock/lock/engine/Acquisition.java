@@ -2,6 +2,7 @@ package io.distlock.lock.engine;
 
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
+import io.distlock.lock.LockMode;
 import io.distlock.lock.LockRequest;
 import java.util.List;
 import java.util.Set;
@@ -51,10 +52,6 @@ public final class Acquisition {
         return request;
     }
 
-    public boolean isValid() {
-        return handle.isValid();
-    }
-
     /** Whether its owner has released it. It may still be {@linkplain HoldLimit#extend extended}. */
     public boolean isClosed() {
         return handle.isReleaseRequested();
@@ -77,9 +74,12 @@ public final class Acquisition {
         }
     }
 
-    /** Whether its store excludes only the threads of this process. */
-    public boolean isInMemory() {
-        return handle.services().store().name().equals("memory");
+    /** False if the store excludes only the threads of this process. The successor of a holder with a maximum hold time must not wait for it. */
+    public boolean needsAdvisoryLock() {
+        return request.mode() != LockMode.READ
+                && request.maxHoldTime().isEmpty()
+                && !handle.services().store().name().equals("memory")
+                && handle.isValid();
     }
 
     /** The open transactions that hold an advisory lock of a database for it. */

@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * @param clock monotonic nanoseconds since the start of the engine, so that times can be compared with {@code <}
  * @param listener the application's, which cannot throw here
  * @param keptLocks how many more locks this process may keep that nobody holds
+ * @param losses counts the lost handles, each after its status has changed
  */
 record EngineServices(
         String process,
@@ -41,7 +43,8 @@ record EngineServices(
         LockListener listener,
         LeaseRenewer renewer,
         BackgroundReleases releases,
-        Semaphore keptLocks) {
+        Semaphore keptLocks,
+        AtomicLong losses) {
 
     private static final Logger logger = LoggerFactory.getLogger(EngineServices.class);
     private static final int KEPT_LOCKS_MAX = 1000;
@@ -65,7 +68,8 @@ record EngineServices(
                 new LeaseRenewer(
                         store, clock, runtime.timer(), new RenewalWarnings(store.name(), clock, runtime.wallClock())),
                 new BackgroundReleases(store, rules, clock, runtime.timer()),
-                new Semaphore(KEPT_LOCKS_MAX));
+                new Semaphore(KEPT_LOCKS_MAX),
+                new AtomicLong());
     }
 
     long now() {

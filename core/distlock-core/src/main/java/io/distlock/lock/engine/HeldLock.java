@@ -143,6 +143,7 @@ final class HeldLock extends AbstractLockHandle {
     void lost(Loss how) {
         loss = how;
         status = Status.LOST;
+        services().losses().incrementAndGet();
     }
 
     Status status() {

@@ -226,7 +226,16 @@ final class RemoteGrant {
     }
 
     private long endNanos() {
-        return pendingCommits.isEmpty() ? Math.min(deadlineNanos, holdUntilNanos) : deadlineNanos;
+        return pendingCommits.isEmpty() ? earliestEndNanos() : deadlineNanos;
+    }
+
+    /** It does not expire earlier for its present holder, whatever happens to renewals and pending commits. */
+    long earliestEndNanos() {
+        return Math.min(deadlineNanos, holdUntilNanos);
+    }
+
+    boolean hasHoldLimit() {
+        return holdUntilNanos != LeaseRules.NEVER;
     }
 
     /** Why the grant expired. */

@@ -160,6 +160,11 @@ public final class StatementText {
         return effect == SqlEffect.UNKNOWN && CALL.matcher(code()).lookingAt();
     }
 
+    /** Whether it may roll back to a savepoint, or change the table that a name refers to. False for a query or a plain write. */
+    public boolean mayRollBackOrRedirect() {
+        return effect == SqlEffect.UNKNOWN ? !QUERY.matcher(code()).matches() : code().contains("rollback");
+    }
+
     public boolean isDml() {
         return DML.matcher(code()).lookingAt();
     }

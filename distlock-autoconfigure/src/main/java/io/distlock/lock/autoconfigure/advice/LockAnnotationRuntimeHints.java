@@ -16,6 +16,10 @@ final class LockAnnotationRuntimeHints implements RuntimeHintsRegistrar {
         hints.reflection()
                 .registerType(DistributedLock.class, MemberCategory.INVOKE_DECLARED_METHODS)
                 .registerType(LockManager.class, MemberCategory.INVOKE_DECLARED_METHODS)
-                .registerType(DistlockProperties.Lock.class, MemberCategory.INVOKE_DECLARED_METHODS);
+                .registerType(DistlockProperties.Lock.class, MemberCategory.INVOKE_DECLARED_METHODS)
+                .registerTypeIfPresent( // see ActiveSynchronizations
+                        classLoader,
+                        "org.springframework.transaction.support.TransactionSynchronizationManager",
+                        MemberCategory.ACCESS_DECLARED_FIELDS);
     }
 }

@@ -77,6 +77,10 @@ public final class AnnotatedLock {
         return call.operation().onLost() == OnLost.INTERRUPT;
     }
 
+    boolean hasMissedOuter() {
+        return missedOuter;
+    }
+
     boolean extendsOuter() {
         return call.extendsOuter();
     }

@@ -11,6 +11,7 @@ import io.distlock.lock.interceptor.operation.LockOperation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +32,9 @@ public final class AnnotatedLocks {
     private final OpenTransactions transactions = new OpenTransactions();
     private final KeptHandles kept = new KeptHandles(this);
     private final ReleaseCheck releases;
+
+    @SuppressWarnings("ThreadLocalUsage") // each application has its own
+    private final ThreadLocal<@Nullable RetainedLocks> retained = new ThreadLocal<>();
 
     public AnnotatedLocks(Supplier<Problems> problems) {
         this.releases = new ReleaseCheck(problems);
@@ -104,29 +108,64 @@ public final class AnnotatedLocks {
         return transactions;
     }
 
+    /**
+     * Lets the active transaction keep the lock of a blocking call on this thread, which is about to run.
+     *
+     * @return false if there is no transaction
+     */
+    public boolean retain(AnnotatedLock lock, LockContext.Scope scope, AfterTransaction transaction) {
+        RetainedLocks locks = Objects.requireNonNullElseGet(retained.get(), RetainedLocks::new);
+        Runnable leave = () -> {
+            if (locks.remove(lock) && locks.equals(retained.get())) {
+                retained.remove();
+            }
+            scope.close();
+        };
+        boolean isKept = transaction.register(lock, leave, lock::releaseAfterCompletions);
+        if (isKept && !lock.hasMissedOuter()) {
+            locks.add(lock);
+            retained.set(locks);
+        }
+        return isKept;
+    }
+
     /** The locks of annotated calls in that context. */
     public List<AnnotatedLock> in(LockContext context) {
-        return isEmpty()
-                ? List.of()
-                : context.handles().stream()
-                        .map(byHandle::get)
-                        .filter(lock -> lock != null && !lock.isReleased())
-                        .toList();
+        return isEmpty() ? List.of() : of(context.handles());
     }
 
     /** The locks of this thread's annotated calls, and the handles that cover its transactions. */
     public List<AnnotatedLock> onThread() {
-        List<AnnotatedLock> bound = in(LockContext.current());
-        return kept.arePresent() ? Stream.concat(bound.stream(), kept.locks()).toList() : bound;
+        return withKept(in(LockContext.current()));
     }
 
-    /** Whether there may be one, which is mostly the innermost. */
+    /** As {@link #onThread}, without the {@linkplain RetainedLocks idle} ones. */
+    public List<AnnotatedLock> exceptIdle() {
+        return withKept(isEmpty() ? List.of() : of(handlesExceptIdle()));
+    }
+
+    /** As {@link #onThread}, but may omit idle locks that are not lost, and have no maximum hold time that the commit suspends. */
+    public List<AnnotatedLock> toCheck(boolean suspendsHoldLimits) {
+        List<AnnotatedLock> others = exceptIdle();
+        RetainedLocks locks = withIdle();
+        return locks != null && locks.needVisit(suspendsHoldLimits) ? onThread() : others;
+    }
+
+    List<LockHandle> handlesExceptIdle() {
+        RetainedLocks locks = retained.get();
+        return locks == null ? LockContext.current().handles() : locks.others();
+    }
+
+    /** Null unless the last call of {@link #exceptIdle} on this thread has omitted a lock. */
+    @Nullable
+    RetainedLocks withIdle() {
+        RetainedLocks locks = isEmpty() ? null : retained.get();
+        return locks != null && locks.hasIdle() ? locks : null;
+    }
+
+    /** Whether {@link #onThread} may have one. */
     public boolean areOnThread() {
-        LockContext context = LockContext.current();
-        return kept.arePresent()
-                || (!isEmpty()
-                        && (context.innermost().filter(byHandle::containsKey).isPresent()
-                                || !in(context).isEmpty()));
+        return kept.arePresent() || !exceptIdle().isEmpty() || withIdle() != null;
     }
 
     /** Whether a call further out in that context holds the same lock, so that it ends not before this one. */
@@ -136,14 +175,29 @@ public final class AnnotatedLocks {
                 .anyMatch(outer -> outer != null && outer != lock && !outer.isReleased() && lock.isCoveredBy(outer));
     }
 
-    /** Exclusive handles of this thread whose loss is to fail a call, one for each lock, always in the same order. */
-    public List<LockHandle> exclusive(Predicate<LockKey> wanted) {
+    /**
+     * Exclusive handles of this thread whose loss is to fail a call, one for each lock, always in the same order.
+     *
+     * @param known an earlier context, whose handles are omitted
+     */
+    public List<LockHandle> exclusive(Predicate<LockKey> wanted, LockContext known) {
         Map<LockKey, LockHandle> byKey = new TreeMap<>(Comparator.comparing(LockKey::id));
-        onThread().stream()
+        withKept(of(LockContext.current().handlesNotIn(known))).stream()
                 .filter(lock -> lock.isExclusive() && lock.failsWhenLost())
                 .map(AnnotatedLock::handle)
                 .forEach(
                         handle -> handle.keys().stream().filter(wanted).forEach(key -> byKey.put(key, handle.of(key))));
         return List.copyOf(byKey.values());
+    }
+
+    private List<AnnotatedLock> of(List<LockHandle> handles) {
+        return handles.stream()
+                .map(byHandle::get)
+                .filter(lock -> lock != null && !lock.isReleased())
+                .toList();
+    }
+
+    private List<AnnotatedLock> withKept(List<AnnotatedLock> bound) {
+        return kept.arePresent() ? Stream.concat(bound.stream(), kept.locks()).toList() : bound;
     }
 }

@@ -13,10 +13,12 @@ import io.distlock.lock.interceptor.database.AdvisoryLocks;
 import io.distlock.lock.interceptor.database.SnapshotCheck;
 import io.distlock.lock.interceptor.session.SessionCaches;
 import io.distlock.spring.DeferredCommit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.util.ClassUtils;
@@ -119,13 +121,13 @@ public final class LockedData {
             cover(dataSource, onLost);
         }
         if (dataSource != null) {
-            annotatedLocks.onThread().forEach(AnnotatedLock::transactionBegun);
+            annotatedLocks.exceptIdle().forEach(AnnotatedLock::transactionBegun);
         }
     }
 
     private void cover(@Nullable Object dataSource, Function<String, OnLost> onLost) {
         AdvisoryLocks database = advisoryLocks;
-        for (LockHandle handle : LockContext.current().handles()) {
+        for (LockHandle handle : annotatedLocks.handlesExceptIdle()) {
             List<Acquisition> acquisitions = annotatedLocks.contains(handle) ? List.of() : Acquisition.of(handle);
             if (!acquisitions.isEmpty() && transaction.isActive() && !AnnotatedLock.isReleased(handle)) {
                 boolean lasts = lasts(acquisitions.get(0).request());
@@ -139,10 +141,14 @@ public final class LockedData {
         }
         // The advisory lock of a joined transaction would outlast a lock with AFTER_METHOD.
         boolean isJoined = DeferredCommit.joining().isPresent();
-        List<Acquisition> acquisitions = annotatedLocks.onThread().stream()
+        List<Acquisition> acquisitions = annotatedLocks.exceptIdle().stream()
                 .filter(lock -> lock.failsWhenLost() && (lock.extendsOuter() || !isJoined))
                 .flatMap(lock -> Acquisition.of(lock.handle()).stream())
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        RetainedLocks retained = annotatedLocks.withIdle();
+        if (retained != null) {
+            acquisitions.addAll(retained.firstAdvisoryLocks());
+        }
         if (database.take(dataSource, acquisitions)) {
             caches.refresh(); // a former holder may have committed since the acquisition
         }

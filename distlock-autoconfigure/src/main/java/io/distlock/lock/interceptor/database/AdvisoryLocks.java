@@ -4,9 +4,9 @@ import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.jdbc.DatabaseProduct;
-import io.distlock.lock.LockMode;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.engine.Acquisition;
+import io.distlock.spring.ActiveSynchronizations;
 import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.jdbc.DataSourceKind;
 import java.sql.Connection;
@@ -29,6 +29,9 @@ import org.springframework.util.ConcurrentReferenceHashMap;
  * holders, their transactions then still run one after the other. Thread-safe.
  */
 public final class AdvisoryLocks {
+
+    /** PostgreSQL's default share of its lock table for one transaction. */
+    public static final int KEYS_MAX = 64;
 
     /** PostgreSQL's state for a statement in a failed transaction, which stores nothing and so needs no protection. */
     static final String ABORTED = "25P02";
@@ -75,13 +78,9 @@ public final class AdvisoryLocks {
 
     /** Takes the locks in the transactions that keep them: the innermost one, or all that join a distributed one. */
     public void take(List<Acquisition> acquisitions) {
-        for (TransactionSynchronization each : DeferredCommit.activeSynchronizations()) {
-            if (each instanceof Inner inner) {
-                take(inner.dataSource(), acquisitions);
-                return;
-            }
-        }
-        dataSources.keySet().forEach(dataSource -> take(dataSource, acquisitions));
+        Inner inner = dataSources.size() > 1 ? ActiveSynchronizations.find(Inner.class, any -> true) : null;
+        (inner == null ? dataSources.keySet() : List.of(inner.dataSource()))
+                .forEach(dataSource -> take(dataSource, acquisitions));
     }
 
     /**
@@ -92,7 +91,7 @@ public final class AdvisoryLocks {
      */
     public boolean take(Object dataSource, List<Acquisition> acquisitions) {
         List<Acquisition> wanted =
-                acquisitions.stream().filter(AdvisoryLocks::applyTo).toList();
+                acquisitions.stream().filter(Acquisition::needsAdvisoryLock).toList();
         if (wanted.isEmpty()
                 || !TransactionSynchronizationManager.isSynchronizationActive()
                 || !(TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder)
@@ -126,14 +125,6 @@ public final class AdvisoryLocks {
     void failed(String database, String cause) {
         databases.put(database, false);
         problems.warn(LockProblem.NO_ADVISORY_LOCKS, new Detail(cause));
-    }
-
-    /** The successor of a holder with a maximum hold time must not wait for it. */
-    private static boolean applyTo(Acquisition acquisition) {
-        return acquisition.request().mode() != LockMode.READ
-                && acquisition.request().maxHoldTime().isEmpty()
-                && !acquisition.isInMemory()
-                && acquisition.isValid();
     }
 
     private @Nullable AdvisoryTransaction transactionOf(Object dataSource, ConnectionHolder holder)

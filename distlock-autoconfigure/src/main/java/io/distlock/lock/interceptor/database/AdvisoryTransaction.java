@@ -4,6 +4,7 @@ import io.distlock.digest.Sha256;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.engine.Acquisition;
+import io.distlock.spring.ActiveSynchronizations;
 import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.IsolationGuard;
 import java.sql.Connection;
@@ -16,9 +17,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.commons.logging.Log;
@@ -31,9 +34,6 @@ import org.springframework.transaction.support.TransactionSynchronization;
 final class AdvisoryTransaction implements TransactionSynchronization, IsolationGuard {
 
     private static final Log logger = LogFactory.getLog(AdvisoryTransaction.class);
-
-    /** PostgreSQL's default share of its lock table for one transaction. */
-    private static final int KEYS_MAX = 64;
 
     private static final Duration POLL = Duration.ofMillis(10);
 
@@ -87,18 +87,13 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
     }
 
     static @Nullable AdvisoryTransaction of(ConnectionHolder holder) {
-        for (TransactionSynchronization each : DeferredCommit.activeSynchronizations()) {
-            if (each instanceof AdvisoryTransaction present && present.holder.equals(holder)) {
-                return present;
-            }
-        }
-        return null;
+        return ActiveSynchronizations.find(AdvisoryTransaction.class, each -> each.holder.equals(holder));
     }
 
     /** See {@link AdvisoryLocks#take(Object, List)}. */
     boolean take(List<Acquisition> wanted) throws SQLException {
         List<Acquisition> missing = new ArrayList<>();
-        int room = KEYS_MAX - held.size();
+        int room = AdvisoryLocks.KEYS_MAX - held.size();
         for (Acquisition each : wanted.stream()
                 .distinct()
                 .sorted(Comparator.comparing(one -> one.key().id()))
@@ -107,6 +102,10 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
                 missing.add(each);
             }
         }
+        Map<Object, Object> ofBranch = missing.isEmpty() || isEnded ? Map.of() : notesOfBranch();
+        // An earlier local transaction of the same branch has taken these.
+        missing.stream().filter(ofBranch::containsKey).forEach(this::taken);
+        missing.removeIf(ofBranch::containsKey);
         boolean isFirst = false;
         long start = System.nanoTime();
         while (!isEnded && !missing.isEmpty() && !Boolean.FALSE.equals(locks.worksIn(database))) {
@@ -114,8 +113,8 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
             for (int i = answers.size() - 1; i >= 0; i--) {
                 Acquisition each = missing.get(i);
                 if (answers.get(i) == 1) {
-                    isFirst |= held.add(each) && each.advisoryLockTaken(this);
-                    undone.remove(each);
+                    isFirst |= taken(each);
+                    ofBranch.put(each, true);
                     missing.remove(i);
                 } else if (isHeldByPeer(each)) {
                     missing.remove(i);
@@ -157,6 +156,16 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
             }
             held.forEach(each -> each.advisoryLocks().remove(this));
         }
+    }
+
+    private Map<Object, Object> notesOfBranch() {
+        return DeferredCommit.joining().map(commit -> commit.notesOf(connection)).orElseGet(HashMap::new);
+    }
+
+    /** Returns whether no transaction of the acquisition has had the lock before. */
+    private boolean taken(Acquisition acquisition) {
+        undone.remove(acquisition);
+        return held.add(acquisition) && acquisition.advisoryLockTaken(this);
     }
 
     /** Returns no answers if the database lacks the function or the right to it. */

@@ -50,7 +50,7 @@ public final class OptimisticAttempt {
         isJoined = true;
     }
 
-    public void transactionBegun() {
+    void transactionBegun() {
         transactionBegun = true;
     }
 

@@ -117,13 +117,12 @@ public final class OptimisticCall {
             return insteadOfWork(OptimisticAttempt.notRetried(conflict));
         }
         attempt.joinTransaction();
-        OptimisticCallInTransaction bound = new OptimisticCallInTransaction(attempt, attempts);
-        transactions.bind(bound);
-        bound.begin();
+        transactions.bind(resource.key(), attempt, attempts);
+        attempts.add(attempt);
         try {
             return call.proceed();
         } finally {
-            bound.returned();
+            attempts.remove(attempt);
         }
     }
 

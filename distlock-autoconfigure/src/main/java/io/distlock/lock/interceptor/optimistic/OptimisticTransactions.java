@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.optimistic;
 
+import io.distlock.lock.LockKey;
 import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInvocation;
 
@@ -20,7 +21,7 @@ public interface OptimisticTransactions {
         }
 
         @Override
-        public void bind(OptimisticCallInTransaction call) {
+        public void bind(LockKey key, OptimisticAttempt attempt, OptimisticAttempts attempts) {
             throw new IllegalStateException("There are no transactions");
         }
     };
@@ -32,5 +33,5 @@ public interface OptimisticTransactions {
     boolean begins(Method method, Class<?> targetClass);
 
     /** Ends the attempt with the active transaction. */
-    void bind(OptimisticCallInTransaction call);
+    void bind(LockKey key, OptimisticAttempt attempt, OptimisticAttempts attempts);
 }

@@ -1,6 +1,8 @@
 package io.distlock.lock.interceptor.optimistic;
 
+import io.distlock.lock.LockKey;
 import io.distlock.lock.interceptor.call.SpringAfterTransaction;
+import io.distlock.spring.ActiveSynchronizations;
 import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.IsolationGuard;
 import java.lang.reflect.Method;
@@ -35,11 +37,17 @@ final class SpringOptimisticTransactions implements OptimisticTransactions {
     }
 
     @Override
-    public void bind(OptimisticCallInTransaction call) {
-        DeferredCommit.register(new Attempt(call));
+    public void bind(LockKey key, OptimisticAttempt attempt, OptimisticAttempts attempts) {
+        Attempts present = ActiveSynchronizations.find(Attempts.class, each -> each.owner().equals(attempts));
+        if (present == null) {
+            present = new Attempts(attempts, attempts.new OfTransaction());
+            DeferredCommit.register(present);
+        }
+        present.all().join(key, attempt);
     }
 
-    private record Attempt(OptimisticCallInTransaction call)
+    /** One for all attempts of a transaction, because Spring notifies each synchronization whenever another transaction begins. */
+    private record Attempts(OptimisticAttempts owner, OptimisticAttempts.OfTransaction all)
             implements TransactionSynchronization, IsolationGuard, AutoCloseable {
 
         @Override
@@ -47,25 +55,25 @@ final class SpringOptimisticTransactions implements OptimisticTransactions {
             return true;
         }
 
-        /** The transaction completes on another thread, so later commits of this one must not concern the attempt. */
+        /** The transaction completes on another thread, so later commits of this one must not concern the attempts. */
         @Override
         public void close() {
-            call.suspended();
+            all.suspend();
         }
 
         @Override
         public void suspend() {
-            call.suspended();
+            all.suspend();
         }
 
         @Override
         public void resume() {
-            call.resumed();
+            all.resume();
         }
 
         @Override
         public void afterCompletion(int status) {
-            call.transactionEnded(status != STATUS_UNKNOWN);
+            all.end(status != STATUS_UNKNOWN);
         }
     }
 }

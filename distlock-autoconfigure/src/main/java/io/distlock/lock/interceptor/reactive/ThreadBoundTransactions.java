@@ -3,6 +3,7 @@ package io.distlock.lock.interceptor.reactive;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.interceptor.call.JointRelease;
+import io.distlock.spring.ActiveSynchronizations;
 import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.IsolationGuard;
 import java.util.ArrayDeque;
@@ -48,12 +49,7 @@ public final class ThreadBoundTransactions {
     }
 
     private static @Nullable Transaction registered() {
-        for (TransactionSynchronization each : DeferredCommit.activeSynchronizations()) {
-            if (each instanceof Transaction transaction) {
-                return transaction;
-            }
-        }
-        return null;
+        return ActiveSynchronizations.find(Transaction.class, any -> true);
     }
 
     /**

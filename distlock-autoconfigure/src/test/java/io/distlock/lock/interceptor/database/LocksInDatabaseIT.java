@@ -321,6 +321,20 @@ class LocksInDatabaseIT {
     }
 
     @Test
+    void innerTransactionTakesTheFirst64OfTheLocksThatReturnedCallsHaveLeft() {
+        first.run(template -> template.setReadOnly(true), () -> {
+            for (int item = 199; item >= 100; item--) {
+                first.locks.run(LockRequest.of("item", item), () -> {});
+            }
+            first.commit(() -> {
+                assertThat(isBlocked(second, LockRequest.of("item", 100))).isTrue();
+                assertThat(isBlocked(second, LockRequest.of("item", 163))).isTrue();
+                assertThat(isBlocked(second, LockRequest.of("item", 164))).isFalse();
+            });
+        });
+    }
+
+    @Test
     void lazyRouterIsNotOpenedBeforeTheFirstStatement() {
         AtomicReference<String> route = new AtomicReference<>("other");
         AbstractRoutingDataSource router = new AbstractRoutingDataSource() {

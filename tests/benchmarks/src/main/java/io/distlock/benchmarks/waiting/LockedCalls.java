@@ -2,6 +2,7 @@ package io.distlock.benchmarks.waiting;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.ObjIntConsumer;
@@ -28,7 +29,10 @@ record LockedCalls(int few, ObjIntConsumer<Orders.Caller> transaction, List<Stri
     @Override
     public Result call() {
         try (Shop shop = new Shop(Shop.DEFAULT_POOL_SIZE)) {
-            Orders.Caller caller = shop.startOrders(shop.stockPort(), arguments).getBean(Orders.Caller.class);
+            List<String> all = new ArrayList<>(arguments);
+            all.add("--distlock.txn.timeout=10m"); // so that a miss has figures
+            all.add("--distlock.txn.recovery.patience=20m");
+            Orders.Caller caller = shop.startOrders(shop.stockPort(), all).getBean(Orders.Caller.class);
             var unused = cost(caller, few, WARM_UP_CALLS / few);
             Cost before = cost(caller, few, FACTOR / 2);
             Cost many = cost(caller, FACTOR * few, 1);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -114,6 +115,28 @@ class LocksInDistributedWorkIT {
 
         rival.locks.run(stock, () -> rival.methods.transactional(rival::sell));
         assertThat(joined.sales()).isEqualTo(before + (DatabaseServer.isPostgres() ? 2 : 3));
+    }
+
+    /** A branch without work restarts, and a rollback to a savepoint releases the locks that followed it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laterLocalTransactionTakesAReleasedAdvisoryLockAgainOnPostgres(boolean rollsBack) {
+        Runnable sale = () -> rival.locks.run(stock, () -> rival.methods.transactional(rival::sell));
+
+        joined.methods.distributed(() -> {
+            if (rollsBack) {
+                joined.sell();
+            }
+            for (int attempt = 0; attempt < 3; attempt++) {
+                var unused = catchThrowable(() -> joined.locks.run(
+                        stock,
+                        () -> joined.methods.transactional(
+                                () -> assertThat(rollsBack).isFalse())));
+            }
+
+            joined.methods.transactional(() -> assertThat(catchThrowable(() -> elsewhere(sale)) != null)
+                    .isEqualTo(DatabaseServer.isPostgres()));
+        });
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -114,6 +115,7 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
             case "hashCode" -> System.identityHashCode(proxy);
             case "toString" -> "Connection of " + work;
             case "isClosed" -> closed;
+            case "notes" -> notes();
             case "close", "abort" -> {
                 close();
                 yield null;
@@ -392,6 +394,15 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         hasJoined = true;
         session.enter(configure(branch.borrowed()));
         return branch;
+    }
+
+    /** Begins the local transaction first, because that can restart a branch without work. */
+    private Map<Object, Object> notes() throws Throwable {
+        boolean hasOwnSchema =
+                catalog != null || schema != null || session.hasValues() || (local != null && local.hasSettings());
+        return hasOwnSchema || activeBranch().isEmpty()
+                ? new HashMap<>()
+                : beginOnBranch(SqlEffect.READ).notes();
     }
 
     /** The branch, if it exists and this handle's next statement belongs there. */

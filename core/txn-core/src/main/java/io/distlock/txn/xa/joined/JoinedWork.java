@@ -78,7 +78,14 @@ public final class JoinedWork {
     }
 
     /** Identifies a handle through {@link Connection#isWrapperFor}. */
-    public interface Handle {}
+    public interface Handle {
+
+        /**
+         * Returns the notes of the handle's branch, which forgets them when a rollback may have released its locks. Returns a new map if there is no
+         * branch, or the handle may have left the schema of its pool.
+         */
+        Map<Object, Object> notes();
+    }
 
     private final Transaction transaction;
     private final Context context;

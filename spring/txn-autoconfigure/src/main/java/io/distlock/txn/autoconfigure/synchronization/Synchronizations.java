@@ -69,6 +69,10 @@ public final class Synchronizations {
                 && (overrides(type, "afterCommit") || overrides(type, "afterCompletion", int.class));
     }
 
+    public static boolean followsSuspension(TransactionSynchronization synchronization) {
+        return overrides(synchronization.getClass(), "suspend") || overrides(synchronization.getClass(), "resume");
+    }
+
     private static boolean overrides(Class<?> type, String name, Class<?>... parameters) {
         try {
             return type.getMethod(name, parameters).getDeclaringClass() != TransactionSynchronization.class;
