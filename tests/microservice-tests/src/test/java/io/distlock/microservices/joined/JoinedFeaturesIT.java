@@ -3,6 +3,7 @@ package io.distlock.microservices.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockLostException;
 import io.distlock.microservices.Cluster;
@@ -138,9 +139,14 @@ class JoinedFeaturesIT {
             assertThat(token.list()).hasSize(1);
 
             database.sql("UPDATE distlock_fence SET token = token * 2 + 10").update();
-            inTransaction(() -> assertThatThrownBy(() -> bean(Entries.class).writeLocked(id, "-stale"))
+            Runnable stale = () -> assertThatThrownBy(() -> bean(Entries.class).writeLocked(id, "-stale"))
                     .isInstanceOf(LockLostException.class)
-                    .hasMessageContaining("the database has seen"));
+                    .hasMessageContaining("the database has seen");
+            if (service.equals("order")) {
+                inTransaction(stale);
+            } else { // the handler hides its rollback from the caller
+                assertThatThrownBy(() -> inTransaction(stale)).hasMessageContaining(CallProblem.UNDONE_WORK.tag());
+            }
 
             assertOutcome(List.of("-current"), List.of());
         }

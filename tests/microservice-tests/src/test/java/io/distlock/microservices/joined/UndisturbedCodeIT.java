@@ -465,6 +465,7 @@ class UndisturbedCodeIT {
                 });
                 service.required(() -> assertThat(one(service, "SELECT current_setting('app.t')"))
                         .isEqualTo("acme"));
+                service.required(() -> service.insert("kept")); // a call whose only write is undone fails
             });
         });
         cases.put("SET LOCAL survives a second connection, or is rejected", service -> {
