@@ -205,7 +205,9 @@ final class GeneratedNesting {
 
     private String fences() {
         try {
-            return isFenced ? " " + jdbc.queryForList("SELECT lock_id FROM distlock_fence ORDER BY 1", String.class) : "";
+            return isFenced
+                    ? " " + jdbc.queryForList("SELECT lock_id FROM distlock_fence ORDER BY 1", String.class)
+                    : "";
         } catch (RuntimeException doomed) {
             return " doomed";
         }

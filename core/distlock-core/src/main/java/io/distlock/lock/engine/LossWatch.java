@@ -26,7 +26,8 @@ public final class LossWatch {
         if (!((handle instanceof SharedLock reader ? reader.grant() : handle) instanceof HeldLock held)) {
             return false;
         }
-        long losses = held.services().losses().get(); // before the status, so that a concurrent loss shows in one of them
+        long losses =
+                held.services().losses().get(); // before the status, so that a concurrent loss shows in one of them
         long endNanos = held.isLost() ? Long.MIN_VALUE : held.grant().earliestEndNanos();
         bounds.merge(
                 held.services(),

@@ -36,7 +36,6 @@ public final class StatementText {
     private final SqlEffect effect;
     private final String sql;
 
-
     /** The result of each lambda that was passed to {@link #once}. */
     private final Map<Function<StatementText, ?>, Object> facts = new ConcurrentHashMap<>();
 
@@ -70,7 +69,9 @@ public final class StatementText {
 
     /** The {@linkplain SqlNames#keyOf keys} of the application's tables that it changes. Misses views, routines and triggers. */
     public List<String> writtenTables() {
-        return effect == SqlEffect.READ ? List.of() : once(text -> keysOf(text.tables().stream().flatMap(all -> all.targets().stream())));
+        return effect == SqlEffect.READ
+                ? List.of()
+                : once(text -> keysOf(text.tables().stream().flatMap(all -> all.targets().stream())));
     }
 
     /** Whether it certainly changes rows, also after {@code WITH}. */
@@ -101,7 +102,8 @@ public final class StatementText {
 
     /** Whether it is an insert that adds a row unless it fails. */
     public boolean alwaysInserts() {
-        return once(text -> INSERT.matcher(text.code()).lookingAt() && !CONDITIONAL.matcher(text.code()).find());
+        return once(text -> INSERT.matcher(text.code()).lookingAt()
+                && !CONDITIONAL.matcher(text.code()).find());
     }
 
     /** Whether it may write although its {@link #effect} is unknown, as a routine can. False for a locking read and a plain setting. */
@@ -131,7 +133,8 @@ public final class StatementText {
     public boolean commitsOn(Connection connection) throws SQLException {
         return effect != SqlEffect.READ
                 && (once(text -> SqlEffect.commits(text.sql))
-                        || (once(text -> SqlEffect.endsOnPostgres(text.sql)) && DatabaseProduct.POSTGRESQL.isBehind(connection)));
+                        || (once(text -> SqlEffect.endsOnPostgres(text.sql))
+                                && DatabaseProduct.POSTGRESQL.isBehind(connection)));
     }
 
     /** Whether MySQL and MariaDB commit the open transaction before it, as they do for DDL. */
@@ -140,7 +143,9 @@ public final class StatementText {
     }
 
     public List<String> localSettings() {
-        return effect == SqlEffect.UNKNOWN || callsSetConfig() ? once(text -> List.copyOf(SettingNames.namesIn(text.sql))) : List.of();
+        return effect == SqlEffect.UNKNOWN || callsSetConfig()
+                ? once(text -> List.copyOf(SettingNames.namesIn(text.sql)))
+                : List.of();
     }
 
     public boolean hasUnnamedLocalSetting() {

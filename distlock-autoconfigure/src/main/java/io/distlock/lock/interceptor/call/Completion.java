@@ -33,7 +33,9 @@ public final class Completion implements TransactionSynchronization, IsolationGu
         this.isReadOnly = transaction.isReadOnly();
         this.retained = retained;
         this.heir = this.transaction instanceof DefaultTransactionStatus status && status.isNewSynchronization()
-                ? DeferredCommit.joining().filter(commit -> commit.defers(status)).orElse(null)
+                ? DeferredCommit.joining()
+                        .filter(commit -> commit.defers(status))
+                        .orElse(null)
                 : null;
     }
 

@@ -159,7 +159,9 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
     }
 
     private Map<Object, Object> notesOfBranch() {
-        return DeferredCommit.joining().map(commit -> commit.notesOf(connection)).orElseGet(HashMap::new);
+        return DeferredCommit.joining()
+                .map(commit -> commit.notesOf(connection))
+                .orElseGet(HashMap::new);
     }
 
     /** Returns whether no transaction of the acquisition has had the lock before. */

@@ -47,7 +47,8 @@ final class SpringOptimisticTransactions implements OptimisticTransactions {
 
     @Override
     public void bind(LockKey key, OptimisticAttempt attempt, OptimisticAttempts attempts) {
-        Attempts present = ActiveSynchronizations.find(Attempts.class, each -> each.owner().equals(attempts));
+        Attempts present =
+                ActiveSynchronizations.find(Attempts.class, each -> each.owner().equals(attempts));
         if (present == null) {
             present = new Attempts(attempts, attempts.new OfTransaction());
             DeferredCommit.register(present);

@@ -134,8 +134,8 @@ class LocksInDistributedWorkIT {
                                 () -> assertThat(rollsBack).isFalse())));
             }
 
-            joined.methods.transactional(() -> assertThat(catchThrowable(() -> elsewhere(sale)) != null)
-                    .isEqualTo(DatabaseServer.isPostgres()));
+            joined.methods.transactional(() ->
+                    assertThat(catchThrowable(() -> elsewhere(sale)) != null).isEqualTo(DatabaseServer.isPostgres()));
         });
     }
 

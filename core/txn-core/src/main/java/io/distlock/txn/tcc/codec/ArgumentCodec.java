@@ -293,7 +293,9 @@ public final class ArgumentCodec {
             if (Character.isHighSurrogate(c) && Character.isSupplementaryCodePoint(text.codePointAt(i))) {
                 i++;
             } else if (Character.isSurrogate(c)) {
-                escaped.append(text, kept, i).append("\\u").append(HexFormat.of().toHexDigits(c));
+                escaped.append(text, kept, i)
+                        .append("\\u")
+                        .append(HexFormat.of().toHexDigits(c));
                 kept = i + 1;
             }
         }

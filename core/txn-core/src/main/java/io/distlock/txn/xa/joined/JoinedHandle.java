@@ -324,7 +324,9 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         if (!isIsolated()) {
             work.context().beforeStatement();
         }
-        StatementText text = arguments != null && arguments[0] instanceof String sql ? pool.textOf(sql) : new StatementText(SqlEffect.READ, "");
+        StatementText text = arguments != null && arguments[0] instanceof String sql
+                ? pool.textOf(sql)
+                : new StatementText(SqlEffect.READ, "");
         if (SqlEffect.isUpdatable(method, arguments)) {
             text = new StatementText(text.effect().and(SqlEffect.UNKNOWN), text.sql());
         }

@@ -39,7 +39,8 @@ class CanonicalJsonTests {
     private static String generated(JsonNode node) {
         if (node.isObject()) {
             return node.propertyStream()
-                    .map(property -> MAPPER.writeValueAsString(property.getKey()) + ":" + generated(property.getValue()))
+                    .map(property ->
+                            MAPPER.writeValueAsString(property.getKey()) + ":" + generated(property.getValue()))
                     .sorted()
                     .collect(Collectors.joining(",", "{", "}"));
         }
