@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.LibraryInternals;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.incrementer.AbstractColumnMaxValueIncrementer;
@@ -20,7 +21,8 @@ final class CallStack {
             "org.hibernate.resource.transaction.backend.jdbc.internal.JdbcIsolationDelegate";
     private static final String SHEDLOCK_PROVIDERS = "net.javacrumbs.shedlock.provider.";
 
-    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+    private static final StackWalker STACK =
+            StackWalker.getInstance(Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE), FRAMES_MAX);
 
     private CallStack() {}
 
