@@ -10,6 +10,7 @@ import io.distlock.lock.LockMode;
 import io.distlock.txn.DistributedTransaction;
 import java.lang.management.ManagementFactory;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntConsumer;
@@ -132,6 +133,34 @@ class ManyLockedCallsTests {
             assertThat(fences(jdbc, "tenant")).containsExactly("stock:1", "stock:2");
             assertThat(fences(jdbc, "public")).containsExactly("stock:1", "stock:2", "stock:3");
         });
+    }
+
+    @Test
+    void tokenIsCheckedInASchemaThatAFunctionSelects() {
+        fenced.run(context -> {
+            Stock stock = context.getBean(Stock.class);
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            jdbc.execute("CREATE SCHEMA tenant");
+            jdbc.execute("CREATE TABLE tenant.distlock_fence AS SELECT * FROM distlock_fence");
+            jdbc.execute("CREATE ALIAS use_schema FOR '%s.select'".formatted(Schemas.class.getName()));
+
+            stock.distributed(() -> {
+                stock.sell(1, () -> {});
+                stock.sell(2, () -> jdbc.execute("SELECT use_schema('TENANT')"));
+            });
+
+            assertThat(fences(jdbc, "tenant")).containsExactly("stock:1", "stock:2");
+        });
+    }
+
+    /** Provides a function for H2. */
+    public static final class Schemas {
+
+        private Schemas() {}
+
+        public static void select(Connection connection, String schema) throws SQLException {
+            connection.setSchema(schema);
+        }
     }
 
     private static void useSchema(DataSource dataSource, String schema) {

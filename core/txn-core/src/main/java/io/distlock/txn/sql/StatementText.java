@@ -157,8 +157,8 @@ public final class StatementText {
         return effect == SqlEffect.UNKNOWN && CALL.matcher(code()).lookingAt();
     }
 
-    /** Whether it may roll back to a savepoint, or change the table that a name refers to. False for a query or a plain write. */
-    public boolean mayRollBackOrRedirect() {
+    /** Whether it may roll back to a savepoint. False for a query or a plain write. */
+    public boolean mayRollBack() {
         return effect == SqlEffect.UNKNOWN ? !QUERY.matcher(code()).matches() : code().contains("rollback");
     }
 

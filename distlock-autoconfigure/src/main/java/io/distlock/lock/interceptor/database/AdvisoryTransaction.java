@@ -5,7 +5,6 @@ import io.distlock.jdbc.SqlDialect;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.engine.Acquisition;
 import io.distlock.spring.ActiveSynchronizations;
-import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.IsolationGuard;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,11 +16,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.commons.logging.Log;
@@ -102,10 +99,6 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
                 missing.add(each);
             }
         }
-        Map<Object, Object> ofBranch = missing.isEmpty() || isEnded ? Map.of() : notesOfBranch();
-        // An earlier local transaction of the same branch has taken these.
-        missing.stream().filter(ofBranch::containsKey).forEach(this::taken);
-        missing.removeIf(ofBranch::containsKey);
         boolean isFirst = false;
         long start = System.nanoTime();
         while (!isEnded && !missing.isEmpty() && !Boolean.FALSE.equals(locks.worksIn(database))) {
@@ -113,8 +106,8 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
             for (int i = answers.size() - 1; i >= 0; i--) {
                 Acquisition each = missing.get(i);
                 if (answers.get(i) == 1) {
-                    isFirst |= taken(each);
-                    ofBranch.put(each, true);
+                    isFirst |= held.add(each) && each.advisoryLockTaken(this);
+                    undone.remove(each);
                     missing.remove(i);
                 } else if (isHeldByPeer(each)) {
                     missing.remove(i);
@@ -156,18 +149,6 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
             }
             held.forEach(each -> each.advisoryLocks().remove(this));
         }
-    }
-
-    private Map<Object, Object> notesOfBranch() {
-        return DeferredCommit.joining()
-                .map(commit -> commit.notesOf(connection))
-                .orElseGet(HashMap::new);
-    }
-
-    /** Returns whether no transaction of the acquisition has had the lock before. */
-    private boolean taken(Acquisition acquisition) {
-        undone.remove(acquisition);
-        return held.add(acquisition) && acquisition.advisoryLockTaken(this);
     }
 
     /** Returns no answers if the database lacks the function or the right to it. */

@@ -399,13 +399,8 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         return branch;
     }
 
-    /** Begins the local transaction first, because that can restart a branch without work. */
     private Map<Object, Object> notes() throws Throwable {
-        boolean hasOwnSchema =
-                catalog != null || schema != null || session.hasValues() || (local != null && local.hasSettings());
-        return hasOwnSchema || activeBranch().isEmpty()
-                ? new HashMap<>()
-                : beginOnBranch(SqlEffect.READ).notes();
+        return local == null ? new HashMap<>() : beginOnBranch(SqlEffect.READ).notes();
     }
 
     /** The branch, if it exists and this handle's next statement belongs there. */

@@ -81,10 +81,10 @@ public final class JoinedWork {
     public interface Handle {
 
         /**
-         * Returns the notes of the handle's branch, which forgets them when a rollback may have released its locks. Returns a new map if there is no
-         * branch, or the handle may have left the schema of its pool.
+         * Returns the notes of the handle's branch for its current schema, which takes a query. The branch forgets them when a rollback may have
+         * released its locks. Returns a new map unless a local transaction has used the branch.
          */
-        Map<Object, Object> notes();
+        Map<Object, Object> notes() throws SQLException;
     }
 
     private final Transaction transaction;

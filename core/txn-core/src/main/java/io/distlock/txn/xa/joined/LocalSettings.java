@@ -32,10 +32,6 @@ final class LocalSettings {
         }
     }
 
-    boolean isEmpty() {
-        return originals.isEmpty();
-    }
-
     void restore(Connection connection) throws SQLException {
         for (Setting original : originals) {
             try (PreparedStatement statement = connection.prepareStatement("SELECT set_config(?, ?, true)")) {
