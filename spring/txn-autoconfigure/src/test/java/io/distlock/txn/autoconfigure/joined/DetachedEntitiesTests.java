@@ -134,6 +134,29 @@ class DetachedEntitiesTests {
     }
 
     @Test
+    void savedChangeOfOneOfManyInstancesMayBeOverwritten() {
+        run(UNLISTED, parcels -> {
+            Parcel parcel = findMany(parcels).get(1);
+            parcel.state = "packed";
+            parcels.write(() -> parcels.entities.merge(parcel));
+            parcels.write(() -> parcels.entities.find(Parcel.class, 1).state = "sent");
+        });
+
+        assertThat(states()).containsExactly("sent");
+    }
+
+    @Test
+    void changeOfTheLastStoredInstanceIsRejectedAfterManyReads() {
+        assertRejected(UNLISTED, parcels -> {
+            Parcel last = findMany(parcels).get(19);
+            for (int i = 0; i < 20; i++) {
+                var unused = parcels.find();
+            }
+            last.state = "sent";
+        });
+    }
+
+    @Test
     void changeOfAnOutdatedInstanceIsRejectedAlthoughALaterMethodLoadsItsRow() {
         assertRejected(UNLISTED, parcels -> {
             Parcel outdated = parcels.find();
