@@ -30,6 +30,9 @@ public final class Request {
     /** The last one, with the digest of the {@linkplain #by users}. It is empty for a call without one, and absent from older rows. */
     private static final String USER_FIELD = "user";
 
+    /** The value of that field for a call that may have had a user. */
+    private static final String UNKNOWN_USER = "?";
+
     private static final int KEY_LENGTH_MAX = 255;
 
     /**
@@ -92,6 +95,16 @@ public final class Request {
         return new Request(name, ids, content, names.isEmpty() ? "" : Digest.of(subjectOf(name), names));
     }
 
+    /** Returns this call as one whose user could not be determined. It is compared like a call without a user. */
+    public Request byUnknownUser() {
+        return new Request(name, ids, content, UNKNOWN_USER);
+    }
+
+    /** Whether {@linkplain #byUnknownUser such a call} has stored a result, which may therefore be that of any user. */
+    public static boolean isOfUnknownUser(String storedResult) {
+        return storedResult.endsWith(",\"" + USER_FIELD + "\":\"" + UNKNOWN_USER + "\"}");
+    }
+
     /** The name of the operation. */
     public String name() {
         return name;
@@ -119,7 +132,8 @@ public final class Request {
 
     /** Whether this call repeats the one that has stored a fingerprint and, unless it failed, a result. */
     boolean repeats(String storedFingerprint, @Nullable String storedResult) {
-        if (!fieldOf(storedResult, USER_FIELD).orElse(users).equals(users)) {
+        String storedUsers = fieldOf(storedResult, USER_FIELD).orElse(users);
+        if (!storedUsers.replace(UNKNOWN_USER, "").equals(users.replace(UNKNOWN_USER, ""))) {
             return false;
         }
         Optional<String> stable = fieldOf(storedResult, STABLE_FIELD);

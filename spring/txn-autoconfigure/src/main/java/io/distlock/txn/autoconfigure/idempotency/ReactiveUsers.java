@@ -29,9 +29,6 @@ final class ReactiveUsers {
             "org.springframework.boot.SpringApplication",
             "org.junit.");
 
-    /** Stored in place of a lost user, so that no anonymous request gets the result. The name of a real user is never blank. */
-    static final User UNKNOWN = new User("", null);
-
     private final Problems problems;
     private volatile boolean hasUsers;
 

@@ -46,7 +46,7 @@ final class RequestReader {
         return key;
     }
 
-    Request read(@Nullable Object[] arguments, boolean returnsValue) {
+    Request read(@Nullable Object[] arguments) {
         List<@Nullable Object> all = Arrays.asList(arguments);
         Object id = key.of(all);
         List<@Nullable Object> data = new ArrayList<>();
@@ -70,10 +70,10 @@ final class RequestReader {
 
         // The user of a WebFlux request stays out of the fingerprint, which the last release computes without it.
         parameters.users().forEach(index -> data.add(all.get(index)));
-        Optional<User> reactive =
-                returnsValue && isUserUnknown() ? Optional.of(ReactiveUsers.UNKNOWN) : reactiveUsers.current();
-        return Request.of(key.service(), key.name(), id, null, data)
-                .by(reactive.stream().toList());
+        Request request = Request.of(key.service(), key.name(), id, null, data);
+        return isUserUnknown()
+                ? request.byUnknownUser()
+                : request.by(reactiveUsers.current().stream().toList());
     }
 
     /** Returns a check that reports a change of the arguments after this moment. It takes the result, through which a repeat gets its change. */
@@ -89,8 +89,8 @@ final class RequestReader {
     }
 
     /** Throws if a stored result may be that of another user. */
-    void checkReplay() {
-        if (isUserUnknown()) {
+    void checkReplay(String storedResult) {
+        if (isUserUnknown() || Request.isOfUnknownUser(storedResult)) {
             problems.report(IdempotencyProblem.UNKNOWN_USER, key.name());
         }
     }
