@@ -17,9 +17,16 @@ import org.springframework.util.ClassUtils;
  * those of the test. It runs after all context customizers and before conditions are evaluated. Confined to the thread that starts the
  * context.
  */
-record SingleServiceProperties(ConfigurableEnvironment environment) implements BeanDefinitionRegistryPostProcessor {
+final class SingleServiceProperties implements BeanDefinitionRegistryPostProcessor {
 
     private static final String URL = "spring.datasource.url";
+
+    private final ConfigurableEnvironment environment;
+
+    /** This is no record, because Spring publishes its text as a startup tag, and that of an environment can have values. */
+    SingleServiceProperties(ConfigurableEnvironment environment) {
+        this.environment = environment;
+    }
 
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {

@@ -14,7 +14,14 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.env.Environment;
 
 /** Reports the entries of {@code distlock.diagnostics} that have no effect. */
-record ProblemIdCheck(Environment environment) implements BeanFactoryPostProcessor {
+final class ProblemIdCheck implements BeanFactoryPostProcessor {
+
+    private final Environment environment;
+
+    /** This is no record, because Spring publishes its text as a startup tag, and that of an environment can have values. */
+    ProblemIdCheck(Environment environment) {
+        this.environment = environment;
+    }
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {

@@ -27,7 +27,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * name, and warns of the others, which may be meant for another service or release. Runs before beans are created, because a misspelled name
  * often explains a later failure. Never reports values, which may be secrets.
  */
-record UnknownPropertyCheck(ConfigurableEnvironment environment) implements BeanFactoryPostProcessor {
+final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
     private static final Log logger = LogFactory.getLog(UnknownPropertyCheck.class);
     private static final Pattern NAME = Pattern.compile("(?i)distlock[._\\[].*[a-z0-9].*");
@@ -36,6 +36,13 @@ record UnknownPropertyCheck(ConfigurableEnvironment environment) implements Bean
     /** Properties that no longer exist, with the nearest substitute. */
     private static final Map<String, String> REMOVED =
             Map.of("distlock.txn.local.enabled", "distlock.txn.xa.non-xa-data-sources");
+
+    private final ConfigurableEnvironment environment;
+
+    /** This is no record, because Spring publishes its text as a startup tag, and that of an environment can have values. */
+    UnknownPropertyCheck(ConfigurableEnvironment environment) {
+        this.environment = environment;
+    }
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {

@@ -23,12 +23,19 @@ import org.springframework.core.type.MethodMetadata;
 import org.springframework.util.ReflectionUtils;
 
 /** Adapts the locks of a slice to what conditions cannot see: a mocked manager, and stores whose beans the slice leaves out. */
-record SliceLocksPostProcessor(Environment environment) implements BeanFactoryPostProcessor {
+final class SliceLocksPostProcessor implements BeanFactoryPostProcessor {
 
     private static final Set<String> IMPORTED = Set.of(
             DistlockAutoConfiguration.class.getName(),
             DistlockAdviceAutoConfiguration.class.getName(),
             DistlockTransactionAutoConfiguration.class.getName());
+
+    private final Environment environment;
+
+    /** This is no record, because Spring publishes its text as a startup tag, and that of an environment can have values. */
+    SliceLocksPostProcessor(Environment environment) {
+        this.environment = environment;
+    }
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {

@@ -19,7 +19,7 @@ public final class CallbackFrames {
                 .walk(frames -> frames.anyMatch(frame -> isAfterCommit(frame)
                         || frame.getClassName()
                                 .equals("io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks")
-                        || frame.getClassName().equals("io.distlock.txn.engine.BranchCalls")
+                        || frame.getClassName().equals("io.distlock.txn.engine.ParticipantCalls")
                         || frame.getClassName().equals("io.distlock.txn.tcc.TccBranchParticipant")));
     }
 
