@@ -93,14 +93,9 @@ class GeneratedArgumentsTests {
     }
 
     @Test
-    void hiddenVersionOfANewEntityOnlyWarns() throws Exception {
-        attempt(Fence.LOCAL_TX, given -> {
-            given.id = 7L;
-            given.hidden = 0L;
-        });
-
-        assertThat(cancel(Fence.LOCAL_TX).id).isEqualTo(7);
-        assertThat(logged.of(TccProblem.TRY_CHANGES_ARGUMENT)).hasSize(1);
+    void hiddenZeroIsRejected() {
+        assertThatThrownBy(() -> attempt(Fence.LOCAL_TX, given -> given.hidden = 0L))
+                .hasMessageContainingAll("hidden", TccProblem.ARGUMENT_CHANGED.tag());
     }
 
     @Test

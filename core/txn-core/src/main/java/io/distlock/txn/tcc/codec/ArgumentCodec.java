@@ -48,6 +48,7 @@ public final class ArgumentCodec {
             // a time means another day with another offset
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE, DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+            .annotationIntrospector(new EntityVersions())
             .addModule(KotlinClasses.module())
             // allows no class by its name
             .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build())

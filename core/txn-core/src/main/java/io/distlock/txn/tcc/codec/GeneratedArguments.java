@@ -30,7 +30,7 @@ public final class GeneratedArguments {
      * The arguments after a try.
      *
      * @param text the new record; empty if the former one stays
-     * @param lost the paths of generated IDs and other simple values, except times and zeros, that JSON does not restore
+     * @param lost the paths of generated IDs and other simple values, except times, that JSON does not restore
      * @param outdated the index of an argument with another change that is not recorded
      */
     public record Completed(Optional<String> text, List<String> lost, OptionalInt outdated) {}
@@ -106,9 +106,9 @@ public final class GeneratedArguments {
                         : OptionalInt.of(objects.get(0).pair().argument()));
     }
 
-    /** A timestamp or a first version is often hidden from JSON, or more precise than it, and does not identify a row. */
+    /** A timestamp is often hidden from JSON, or more precise than it, and does not identify a row. */
     private static boolean isAuditValue(Object value) {
-        return value instanceof Date || value instanceof Temporal || ObjectState.isUnset(value);
+        return value instanceof Date || value instanceof Temporal;
     }
 
     private List<Generated> generated() {

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.DistributedTransaction;
@@ -20,6 +21,7 @@ import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToMany;
+import jakarta.persistence.Version;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -68,7 +70,7 @@ class JpaStepsIT {
         List.of(
                         "CREATE TABLE basket (id INT PRIMARY KEY)",
                         "INSERT INTO basket VALUES (1)",
-                        "CREATE TABLE item (id SERIAL PRIMARY KEY, basket INT)",
+                        "CREATE TABLE item (id SERIAL PRIMARY KEY, basket INT, version INT)",
                         "CREATE TABLE stock (id INT PRIMARY KEY, tenant VARCHAR(10), free INT)",
                         "INSERT INTO stock VALUES (1, 'main', 10), (2, 'north', 10)")
                 .forEach(database.jdbc()::execute);
@@ -81,7 +83,7 @@ class JpaStepsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void cancelGetsTheIdsOfACascadeInTheArgumentAndTheResult(boolean jta) {
+    void cancelGetsTheIdsAndHiddenVersionsOfACascadeInTheArgumentAndTheResult(boolean jta) {
         application(jta).run(context -> {
             Steps steps = context.getBean(Steps.class);
 
@@ -160,6 +162,10 @@ class JpaStepsIT {
         @Id
         @GeneratedValue(strategy = GenerationType.IDENTITY)
         public @Nullable Long id;
+
+        @Version
+        @JsonIgnore
+        public @Nullable Integer version;
     }
 
     @Entity(name = "stock")
@@ -217,8 +223,9 @@ class JpaStepsIT {
         }
 
         private void delete(Item item) {
-            entities.createQuery("DELETE FROM item WHERE id = :id")
+            entities.createQuery("DELETE FROM item WHERE id = :id AND version = :version")
                     .setParameter("id", item.id)
+                    .setParameter("version", item.version)
                     .executeUpdate();
         }
 
