@@ -27,6 +27,7 @@ final class EntityVersions extends JacksonAnnotationIntrospector {
     }
 
     private static boolean isVersion(Annotated member) {
-        return member.annotations().anyMatch(one -> ANNOTATIONS.contains(one.annotationType().getName()));
+        return member.annotations()
+                .anyMatch(one -> ANNOTATIONS.contains(one.annotationType().getName()));
     }
 }

@@ -20,7 +20,6 @@ final class HeldLocks extends ClassValue<Optional<Map<String, List<Call>>>> {
     private static final StackWalker STACK =
             StackWalker.getInstance(Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE), 128);
 
-
     private static final String REGISTRIES = "org.springframework.integration.support.locks.";
 
     /** They need not be read. Redisson locks only to load its own caches. */

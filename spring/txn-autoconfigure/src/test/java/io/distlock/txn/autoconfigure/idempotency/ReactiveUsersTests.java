@@ -80,18 +80,20 @@ class ReactiveUsersTests {
 
             assertThat(post(context, "/elastic/a", ANONYMOUS).body()).contains(IdempotencyProblem.UNKNOWN_USER.tag());
         });
-        runner.run(restarted ->
-                assertThat(post(restarted, "/future/a", ANONYMOUS).body()).contains(IdempotencyProblem.UNKNOWN_USER.tag()));
+        runner.run(
+                restarted -> assertThat(post(restarted, "/future/a", ANONYMOUS).body())
+                        .contains(IdempotencyProblem.UNKNOWN_USER.tag()));
     }
 
     @Test
     void acceptedReplayForAnUnknownUserDoesNotDependOnEarlierLogins() {
-        runner.withPropertyValues("distlock.diagnostics.ignore=idempotency.unknown-user").run(context -> {
-            Response first = post(context, "/future/a", ANONYMOUS);
-            assertThat(post(context, "/direct/b", ANN).status()).isEqualTo(200);
+        runner.withPropertyValues("distlock.diagnostics.ignore=idempotency.unknown-user")
+                .run(context -> {
+                    Response first = post(context, "/future/a", ANONYMOUS);
+                    assertThat(post(context, "/direct/b", ANN).status()).isEqualTo(200);
 
-            assertThat(post(context, "/future/a", ANONYMOUS)).isEqualTo(first);
-        });
+                    assertThat(post(context, "/future/a", ANONYMOUS)).isEqualTo(first);
+                });
     }
 
     @Test
