@@ -146,6 +146,16 @@ class DetachedEntitiesTests {
     }
 
     @Test
+    void secondChangeOfOneOfManyInstancesIsRejected() {
+        assertRejected(UNLISTED, parcels -> {
+            Parcel parcel = findMany(parcels).get(1);
+            parcel.state = "packed";
+            parcels.write(() -> parcels.entities.merge(parcel));
+            parcel.state = "sent";
+        });
+    }
+
+    @Test
     void changeOfTheLastStoredInstanceIsRejectedAfterManyReads() {
         assertRejected(UNLISTED, parcels -> {
             Parcel last = findMany(parcels).get(19);
