@@ -1,10 +1,17 @@
 package io.distlock.txn.tcc.codec;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 
@@ -26,8 +33,44 @@ final class EntityVersions extends JacksonAnnotationIntrospector {
         return isVersion(member) ? null : super.findPropertyAccess(config, member);
     }
 
+    /** An explicit name makes a private member visible, and keeps the property if only its getter is ignored. */
+    @Override
+    public @Nullable PropertyName findNameForSerialization(MapperConfig<?> config, Annotated member) {
+        PropertyName name = super.findNameForSerialization(config, member);
+        return name == null && isVersion(member) ? PropertyName.USE_DEFAULT : name;
+    }
+
+    @Override
+    public @Nullable PropertyName findNameForDeserialization(MapperConfig<?> config, Annotated member) {
+        PropertyName name = super.findNameForDeserialization(config, member);
+        return name == null && isVersion(member) ? PropertyName.USE_DEFAULT : name;
+    }
+
+    @Override
+    public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
+        JsonIgnoreProperties.Value ignoral = super.findPropertyIgnoralByName(config, annotated);
+        if (!(annotated instanceof AnnotatedClass type) || ignoral.getIgnored().isEmpty()) {
+            return ignoral;
+        }
+        Set<String> names = new HashSet<>(ignoral.getIgnored());
+        type.fields().forEach(field -> {
+            if (isVersion(field)) {
+                names.remove(field.getName());
+            }
+        });
+        return ignoral.withIgnored(names);
+    }
+
+    static boolean isVersion(Field field) {
+        return includesVersion(Stream.of(field.getAnnotations()));
+    }
+
     private static boolean isVersion(Annotated member) {
-        return member.annotations()
-                .anyMatch(one -> ANNOTATIONS.contains(one.annotationType().getName()));
+        return includesVersion(member.annotations());
+    }
+
+    private static boolean includesVersion(Stream<Annotation> annotations) {
+        return annotations.anyMatch(
+                one -> ANNOTATIONS.contains(one.annotationType().getName()));
     }
 }

@@ -75,7 +75,7 @@ public final class GeneratedArguments {
         Map<Boolean, List<Generated>> generated =
                 generated().stream().collect(Collectors.partitioningBy(one -> ObjectState.isValue(one.value())));
         Map<Boolean, List<Generated>> values = generated.getOrDefault(true, List.of()).stream()
-                .collect(Collectors.partitioningBy(one -> isAuditValue(one.value())));
+                .collect(Collectors.partitioningBy(GeneratedArguments::isAuditValue));
         List<Generated> others = values.getOrDefault(false, List.of());
         List<Generated> audit = values.getOrDefault(true, List.of());
         List<Generated> objects = generated.getOrDefault(false, List.of());
@@ -106,9 +106,10 @@ public final class GeneratedArguments {
                         : OptionalInt.of(objects.get(0).pair().argument()));
     }
 
-    /** A timestamp is often hidden from JSON, or more precise than it, and does not identify a row. */
-    private static boolean isAuditValue(Object value) {
-        return value instanceof Date || value instanceof Temporal;
+    /** A timestamp is often hidden from JSON, or more precise than it, and does not identify a row unless it is its version. */
+    private static boolean isAuditValue(Generated generated) {
+        return (generated.value() instanceof Date || generated.value() instanceof Temporal)
+                && !(generated.slot() instanceof Field field && EntityVersions.isVersion(field));
     }
 
     private List<Generated> generated() {
