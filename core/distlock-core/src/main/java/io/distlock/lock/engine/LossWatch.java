@@ -2,7 +2,6 @@ package io.distlock.lock.engine;
 
 import io.distlock.lock.LockHandle;
 import java.util.IdentityHashMap;
-import java.util.Map;
 
 /**
  * Rules out the loss of any number of locks in constant time. None is lost while their engines have reported no loss at all, and the earliest
@@ -12,7 +11,7 @@ public final class LossWatch {
 
     private record Bound(long losses, long endNanos) {}
 
-    private final Map<EngineServices, Bound> bounds = new IdentityHashMap<>(2);
+    private final IdentityHashMap<EngineServices, Bound> bounds = new IdentityHashMap<>(2);
     private boolean hasHoldLimit;
 
     /** Returns false if the handle is not from an engine, and so cannot be watched. */
