@@ -20,6 +20,6 @@ final class LockAnnotationRuntimeHints implements RuntimeHintsRegistrar {
                 .registerTypeIfPresent( // see ActiveSynchronizations
                         classLoader,
                         "org.springframework.transaction.support.TransactionSynchronizationManager",
-                        MemberCategory.ACCESS_DECLARED_FIELDS);
+                        type -> type.withField("synchronizations"));
     }
 }
