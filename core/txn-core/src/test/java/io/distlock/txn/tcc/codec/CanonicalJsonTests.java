@@ -20,8 +20,8 @@ class CanonicalJsonTests {
 
     private static final String CHARACTERS = "ab !\"/\\:\0\b\t\n\u001f\u007f\u00e9\u2028\u4e2d\ud83d\ude00";
 
-    private static final List<Double> UNUSUAL_NUMBERS =
-            List.of(Double.NaN, Double.NEGATIVE_INFINITY, -0.0, 1e7, 1e-3, 2e-3, Double.parseDouble("2e23"), Double.MIN_VALUE);
+    private static final List<Double> UNUSUAL_NUMBERS = List.of(
+            Double.NaN, Double.NEGATIVE_INFINITY, -0.0, 1e7, 1e-3, 2e-3, Double.parseDouble("2e23"), Double.MIN_VALUE);
 
     /** Stored digests are those of the text that Jackson's generator writes for each name and value. */
     @Test
