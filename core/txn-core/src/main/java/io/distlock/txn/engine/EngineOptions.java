@@ -23,7 +23,7 @@ public record EngineOptions(
         Duration retryMax,
         Duration undisturbed) {
 
-    /** How often a branch is told to roll back, before it is left to ask the log. */
+    /** The number of rollback attempts, after which a branch must query the log. */
     public static final int ROLLBACK_ATTEMPTS_MAX = 10;
 
     /** What fits most services. */

@@ -33,7 +33,7 @@ import javax.sql.DataSource;
  *
  * @param owner the name of this service if the log is its own
  * @param initialization of its tables
- * @param inUse is told the database of each log
+ * @param inUse receives the database of each log
  */
 record JdbcDecisionLogFactory(
         LogDataSources dataSources,
