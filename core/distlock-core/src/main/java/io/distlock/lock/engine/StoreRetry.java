@@ -22,4 +22,9 @@ public interface StoreRetry {
             return Optional.of(delay.compareTo(max) > 0 ? max : delay);
         };
     }
+
+    /** Gives up after the first failure. */
+    static StoreRetry never() {
+        return (failures, failure) -> Optional.empty();
+    }
 }
