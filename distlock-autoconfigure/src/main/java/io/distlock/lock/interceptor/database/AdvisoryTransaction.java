@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.commons.logging.Log;
@@ -67,6 +68,9 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
 
     /** The ID of the database session, from the last query. Other transactions of the same holder read it. */
     private volatile long session;
+
+    /** The schema that was part of the keys in that query. */
+    private volatile @Nullable String schema;
 
     AdvisoryTransaction(AdvisoryLocks locks, ConnectionHolder holder, String database, boolean isMySql)
             throws SQLException {
@@ -184,7 +188,8 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
         for (Object each : busy.advisoryLocks()) {
             if (each instanceof AdvisoryTransaction peer
                     && !equals(peer)
-                    && (peer.database.equals(database) || peer.session == blockerOf(busy))) {
+                    && ((peer.database.equals(database) && Objects.equals(peer.schema, schema))
+                            || peer.session == blockerOf(busy))) {
                 return true;
             }
         }
@@ -244,7 +249,7 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
 
     /** Evaluates an expression for each parameter, in one statement. NULL becomes 0. */
     private List<Long> select(String expression, List<?> parameters) throws SQLException {
-        String columns = (isMySql ? "CONNECTION_ID(), " : "pg_backend_pid(), ")
+        String columns = (isMySql ? "CONNECTION_ID(), " : "pg_backend_pid(), current_schema(), ")
                 + String.join(", ", Collections.nCopies(parameters.size(), expression));
         try (PreparedStatement select = connection.prepareStatement(SqlDialect.LOCK_QUERY + columns)) {
             for (int i = 0; i < parameters.size(); i++) {
@@ -254,8 +259,9 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
             try (ResultSet row = select.executeQuery()) {
                 row.next();
                 session = row.getLong(2);
+                schema = isMySql ? namespace : row.getString(3);
                 for (int i = 0; i < parameters.size(); i++) {
-                    values.add(row.getLong(i + 3));
+                    values.add(row.getLong(i + (isMySql ? 3 : 4)));
                 }
             }
             return values;

@@ -36,8 +36,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -335,6 +337,23 @@ class LocksInDatabaseIT {
     }
 
     @Test
+    void lockInOneSchemaDoesNotCoverAnInnerTransactionInAnother() {
+        first.jdbc.execute("CREATE SCHEMA IF NOT EXISTS other");
+        AtomicBoolean isOther = new AtomicBoolean();
+        Instance switching = new Instance(inOtherSchemaIf(isOther::get));
+        Runnable inBothSchemas = () -> switching.locked(STOCK, () -> {
+            isOther.set(true);
+            switching.commit(() -> {});
+        });
+
+        new Instance(inOtherSchemaIf(() -> true)).locked(STOCK, () -> assertThatThrownBy(() -> elsewhere(inBothSchemas))
+                .hasCauseInstanceOf(LockNotAcquiredException.class));
+
+        isOther.set(false);
+        inBothSchemas.run();
+    }
+
+    @Test
     void lazyRouterIsNotOpenedBeforeTheFirstStatement() {
         AtomicReference<String> route = new AtomicReference<>("other");
         AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
@@ -516,6 +535,20 @@ class LocksInDatabaseIT {
     private static void elsewhere(Runnable work) {
         CompletableFuture.runAsync(work, task -> new Thread(task, "elsewhere").start())
                 .join();
+    }
+
+    private static DataSource inOtherSchemaIf(BooleanSupplier condition) {
+        return new DelegatingDataSource(server.dataSource()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                if (condition.getAsBoolean()) {
+                    connection.setSchema("other"); // each driver ignores one of the two
+                    connection.setCatalog("other");
+                }
+                return connection;
+            }
+        };
     }
 
     /** The pool, with a change to the SQL of each prepared statement. */
