@@ -14,6 +14,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public interface DeferredCommit {
 
+    /** The distributed transaction of this thread, also while independent work runs inside it. */
+    static Optional<DeferredCommit> bound() {
+        return Optional.ofNullable(
+                (DeferredCommit) TransactionSynchronizationManager.getResource(DeferredCommit.class));
+    }
+
     /** The distributed transaction that work on this thread joins now. */
     static Optional<DeferredCommit> joining() {
         return bound().filter(DeferredCommit::isJoining);
@@ -52,7 +58,7 @@ public interface DeferredCommit {
 
     /**
      * Returns a map for notes about the locks that a connection has taken in its database. Later connections to the same branch and schema get
-     * the same map, which is emptied when a rollback may have released them. Any other connection gets a new one.
+     * the same map, which is emptied when a rollback may have released them. Independent work there gets a copy, and any other connection a new one.
      */
     Map<Object, Object> notesOf(Connection connection);
 
@@ -67,8 +73,4 @@ public interface DeferredCommit {
                 && TransactionSynchronizationManager.isActualTransactionActive();
     }
 
-    private static Optional<DeferredCommit> bound() {
-        return Optional.ofNullable(
-                (DeferredCommit) TransactionSynchronizationManager.getResource(DeferredCommit.class));
-    }
 }

@@ -1,6 +1,7 @@
 package io.distlock.together;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.sun.management.ThreadMXBean;
@@ -95,6 +96,24 @@ class ManyLockedCallsTests {
                                     + " WHERE sql_statement LIKE 'UPDATE distlock_fence%'",
                             Integer.class))
                     .containsExactly(30);
+        });
+    }
+
+    @Test
+    void independentTransactionChecksOnlyTheTokensThatTheBranchLacks() {
+        fenced.run(context -> {
+            Stock stock = context.getBean(Stock.class);
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+
+            assertThatIllegalStateException().isThrownBy(() -> stock.distributed(() -> {
+                stock.sell(1, () -> {});
+                stock.audit();
+                stock.sell(2, stock::audit);
+                throw new IllegalStateException("declined");
+            }));
+
+            assertThat(jdbc.queryForList("SELECT item FROM sale", Integer.class)).containsExactly(-1, -1);
+            assertThat(fences(jdbc, "public")).containsExactly("stock:2");
         });
     }
 

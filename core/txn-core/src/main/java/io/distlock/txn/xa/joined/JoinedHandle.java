@@ -400,7 +400,12 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
     }
 
     private Map<Object, Object> notes() throws Throwable {
-        return local == null ? new HashMap<>() : beginOnBranch(SqlEffect.READ).notes();
+        if (local != null) {
+            JoinedBranch branch = beginOnBranch(SqlEffect.READ);
+            return branch.notesFor(branch.borrowed());
+        }
+        JoinedBranch suspended = work.branchOf(pool).filter(JoinedBranch::hasOpenWork).orElse(null);
+        return suspended == null || isJoining() ? new HashMap<>() : new HashMap<>(suspended.notesFor(beginOnOwn()));
     }
 
     /** The branch, if it exists and this handle's next statement belongs there. */

@@ -82,7 +82,7 @@ public final class JoinedWork {
 
         /**
          * Returns the notes of the handle's branch for its current schema, which takes a query. The branch forgets them when a rollback may have
-         * released its locks. Returns a new map unless a local transaction has used the branch.
+         * released its locks. An independent transaction gets a copy, and one that has not used the branch yet an empty map.
          */
         Map<Object, Object> notes() throws SQLException;
     }
