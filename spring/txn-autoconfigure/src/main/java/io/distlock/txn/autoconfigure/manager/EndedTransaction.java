@@ -13,10 +13,17 @@ public final class EndedTransaction {
     public static boolean isCurrent() {
         Optional<ThreadTransaction> distributed = ThreadTransaction.current().filter(bound -> !bound.isBypassed());
         if (distributed.isPresent()) {
-            return distributed.get().hasOutcome();
+            // A joined local transaction that rolls back runs its callbacks at once.
+            return distributed.get().hasOutcome() || (ConnectionWork.current().runsLocalTransactions() && isCompleting());
         }
         return TransactionSynchronizationManager.isActualTransactionActive()
-                ? !TransactionSynchronizationManager.isSynchronizationActive()
+                ? isCompleting()
                 : DetachedCallbacks.areRunning();
+    }
+
+    /** Spring deactivates synchronization before it calls {@code afterCompletion}. */
+    private static boolean isCompleting() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && !TransactionSynchronizationManager.isSynchronizationActive();
     }
 }

@@ -221,6 +221,22 @@ class TransactionalMessagesTests {
         });
     }
 
+    @Test
+    void messageOfAnAfterRollbackListenerOutlastsTheDistributedRollback() {
+        run(app -> {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> app.distributed(() -> {
+                        app.local(Propagation.REQUIRED, () -> app.send("reserved"));
+                        app.local(Propagation.REQUIRED, () -> {
+                            afterCompletion(() -> app.send("declined"));
+                            app.sendAndFail("placed");
+                        });
+                    }));
+
+            app.assertDelivered("declined");
+        });
+    }
+
     /** Without auto-commit, nothing would commit the connection again. */
     @Test
     void messageOfATransactionalMethodInAListenerIsDelivered() {
