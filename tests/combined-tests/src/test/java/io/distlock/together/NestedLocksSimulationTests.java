@@ -40,7 +40,9 @@ import org.springframework.transaction.TransactionExecutionListener;
 @Tag("slow")
 class NestedLocksSimulationTests {
 
-    private static final int SEEDS = 750;
+    /** The gate runs the first ones. */
+    private static final int SEEDS =
+            Boolean.getBoolean("nestings.all") || Boolean.getBoolean("nestings.write") ? 750 : 150;
 
     @AutoClose
     private final VirtualLocks locks = VirtualLocks.create();
