@@ -72,5 +72,4 @@ public interface DeferredCommit {
         return TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionSynchronizationManager.isActualTransactionActive();
     }
-
 }

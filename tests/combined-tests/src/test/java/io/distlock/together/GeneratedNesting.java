@@ -107,7 +107,8 @@ final class GeneratedNesting {
             case 15 -> transaction("read-only", TransactionDefinition.PROPAGATION_REQUIRED, true, depth);
             case 16 -> transaction("nested", TransactionDefinition.PROPAGATION_NESTED, false, depth);
             case 17, 18 -> {
-                if (isFenced) { // after a rollback to a savepoint, an independent commit can wait for the branch's fence rows
+                if (isFenced) { // after a rollback to a savepoint, an independent commit can wait for the branch's
+                    // fence rows
                     step("savepoint", () -> undoneOnConnection(depth));
                 } else {
                     transaction("new", TransactionDefinition.PROPAGATION_REQUIRES_NEW, false, depth);

@@ -105,14 +105,16 @@ class ManyLockedCallsTests {
             Stock stock = context.getBean(Stock.class);
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
 
-            assertThatIllegalStateException().isThrownBy(() -> stock.distributed(() -> {
-                stock.sell(1, () -> {});
-                stock.audit();
-                stock.sell(2, stock::audit);
-                throw new IllegalStateException("declined");
-            }));
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> stock.distributed(() -> {
+                        stock.sell(1, () -> {});
+                        stock.audit();
+                        stock.sell(2, stock::audit);
+                        throw new IllegalStateException("declined");
+                    }));
 
-            assertThat(jdbc.queryForList("SELECT item FROM sale", Integer.class)).containsExactly(-1, -1);
+            assertThat(jdbc.queryForList("SELECT item FROM sale", Integer.class))
+                    .containsExactly(-1, -1);
             assertThat(fences(jdbc, "public")).containsExactly("stock:2");
         });
     }

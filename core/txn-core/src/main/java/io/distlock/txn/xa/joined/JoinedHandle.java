@@ -404,7 +404,8 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
             JoinedBranch branch = beginOnBranch(SqlEffect.READ);
             return branch.notesFor(branch.borrowed());
         }
-        JoinedBranch suspended = work.branchOf(pool).filter(JoinedBranch::hasOpenWork).orElse(null);
+        JoinedBranch suspended =
+                work.branchOf(pool).filter(JoinedBranch::hasOpenWork).orElse(null);
         return suspended == null || isJoining() ? new HashMap<>() : new HashMap<>(suspended.notesFor(beginOnOwn()));
     }
 

@@ -14,7 +14,8 @@ public final class EndedTransaction {
         Optional<ThreadTransaction> distributed = ThreadTransaction.current().filter(bound -> !bound.isBypassed());
         if (distributed.isPresent()) {
             // A joined local transaction that rolls back runs its callbacks at once.
-            return distributed.get().hasOutcome() || (ConnectionWork.current().runsLocalTransactions() && isCompleting());
+            return distributed.get().hasOutcome()
+                    || (ConnectionWork.current().runsLocalTransactions() && isCompleting());
         }
         return TransactionSynchronizationManager.isActualTransactionActive()
                 ? isCompleting()
