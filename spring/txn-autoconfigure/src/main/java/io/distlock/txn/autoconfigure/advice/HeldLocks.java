@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Finds the locks that the frames of this thread will release. Reads each method once. Thread-safe. */
 final class HeldLocks extends ClassValue<Optional<Map<String, List<Call>>>> {
@@ -28,13 +32,21 @@ final class HeldLocks extends ClassValue<Optional<Map<String, List<Call>>>> {
 
     private final List<String> application;
 
+    /** Walking the stack costs a tenth of an order, so it stops if the application cannot have a lock. The first walk starts that scan. */
+    private final SingletonSupplier<CompletableFuture<Boolean>> mayHaveLocks;
+
     /** @param packages those of the application. Elsewhere, monitors and the JDK's locks guard the state of a framework */
-    HeldLocks(List<String> packages) {
+    HeldLocks(List<String> packages, @Nullable ClassLoader loader, Executor background) {
         this.application = packages.stream().map(name -> name + ".").toList();
+        this.mayHaveLocks = SingletonSupplier.of(
+                () -> CompletableFuture.supplyAsync(() -> LockUsage.mayFindLocks(packages, loader), background));
     }
 
     /** Returns them, beginning with the innermost. */
     List<Held> now() {
+        if (!mayHaveLocks.obtain().getNow(true)) {
+            return List.of();
+        }
         List<Held> locks = new ArrayList<>(0);
         STACK.forEach(frame -> {
             Class<?> type = frame.getDeclaringClass();

@@ -104,6 +104,11 @@ final class LockReader {
         }
     }
 
+    /** Whether a method has the name of a release, and is not that of one of our locks. */
+    static boolean isUnlock(String owner, String method, String descriptor) {
+        return UNLOCK.matcher(method).matches() && !(owner + descriptor).contains("io/distlock/lock/");
+    }
+
     private Optional<MethodReader> read(String owner, String method, int depth) {
         return files.computeIfAbsent(owner, this::load).flatMap(file -> new ClassFile(file).read(method, depth));
     }
@@ -351,10 +356,6 @@ final class LockReader {
                 return null;
             }
             return JDK.matcher(owner).lookingAt() ? Kind.OTHER : Kind.UNKNOWN;
-        }
-
-        private static boolean isUnlock(String owner, String method, String descriptor) {
-            return UNLOCK.matcher(method).matches() && !(owner + descriptor).contains("io/distlock/lock/");
         }
 
         private Effect helper(String owner, String method) {
