@@ -3,11 +3,14 @@ package io.distlock.together;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 import com.sun.management.ThreadMXBean;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.DistributedLock;
+import io.distlock.lock.LockManager;
 import io.distlock.lock.LockMode;
+import io.distlock.lock.LockRequest;
 import io.distlock.txn.DistributedTransaction;
 import java.lang.management.ManagementFactory;
 import java.sql.Connection;
@@ -116,6 +119,24 @@ class ManyLockedCallsTests {
             assertThat(jdbc.queryForList("SELECT item FROM sale", Integer.class))
                     .containsExactly(-1, -1);
             assertThat(fences(jdbc, "public")).containsExactly("stock:2");
+        });
+    }
+
+    @Test
+    void independentTransactionUnderALockNeverReliesOnTheCheckOfTheBranch() {
+        fenced.run(context -> {
+            Stock stock = context.getBean(Stock.class);
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            Runnable order = () -> stock.distributed(() -> {
+                stock.local(() -> jdbc.update("INSERT INTO sale VALUES (1)"));
+                stock.audit();
+            });
+
+            assertThatRuntimeException()
+                    .isThrownBy(() -> context.getBean(LockManager.class).run(LockRequest.of("stock", 1), order::run))
+                    .withStackTraceContaining("distlock_fence");
+
+            assertThat(jdbc.queryForList("SELECT item FROM sale")).isEmpty();
         });
     }
 

@@ -406,7 +406,9 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         }
         JoinedBranch suspended =
                 work.branchOf(pool).filter(JoinedBranch::hasOpenWork).orElse(null);
-        return suspended == null || isJoining() ? new HashMap<>() : new HashMap<>(suspended.notesFor(beginOnOwn()));
+        return suspended == null || isJoining() || !suspended.holdsItsLocks()
+                ? new HashMap<>()
+                : new HashMap<>(suspended.notesFor(beginOnOwn()));
     }
 
     /** The branch, if it exists and this handle's next statement belongs there. */
