@@ -33,21 +33,26 @@ final class LockUsage extends ClassVisitor {
     /** Returns false only if there is no lock library, and the packages have classes, none of which synchronizes or unlocks. */
     static boolean mayFindLocks(List<String> packages, @Nullable ClassLoader loader) {
         try {
+            if (LIBRARIES.stream().anyMatch(type -> ClassUtils.isPresent(type, loader))) {
+                return true;
+            }
             for (String name : packages) {
-                if (name.isEmpty() || hasLocks(name, loader)) {
+                String classes = name.replace('.', '/') + "/**/*.class";
+                // The second search is slow, but also covers multi-release jars, and jars without entries for
+                // directories.
+                if (name.isEmpty() || hasLocks(classes, loader) || hasLocks("**/" + classes, loader)) {
                     return true;
                 }
             }
-            return LIBRARIES.stream().anyMatch(type -> ClassUtils.isPresent(type, loader));
+            return false;
         } catch (IOException | RuntimeException | LinkageError e) {
             LogFactory.getLog(LockUsage.class).debug("Cannot read the classes in " + packages, e);
             return true;
         }
     }
 
-    private static boolean hasLocks(String packageName, @Nullable ClassLoader loader) throws IOException {
-        Resource[] files = new PathMatchingResourcePatternResolver(loader)
-                .getResources("classpath*:" + packageName.replace('.', '/') + "/**/*.class");
+    private static boolean hasLocks(String pattern, @Nullable ClassLoader loader) throws IOException {
+        Resource[] files = new PathMatchingResourcePatternResolver(loader).getResources("classpath*:" + pattern);
         LockUsage scan = new LockUsage();
         for (int i = 0; i < files.length && !scan.hasLock; i++) {
             new ClassReader(files[i].getContentAsByteArray())

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +77,23 @@ class LockUsageTests {
         add(type, "stock/support");
 
         assertThat(mayFindLocks()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "META-INF/versions/17/"})
+    void lockInAJarWithoutDirectoriesNeedsTheCheck(String prefix, @TempDir Path libraries) throws IOException {
+        add(Plain.class, "");
+        Path jar = libraries.resolve("stock.jar");
+        String file = Block.class.getName().replace('.', '/') + ".class";
+        try (JarOutputStream entries = new JarOutputStream(Files.newOutputStream(jar))) {
+            entries.putNextEntry(new JarEntry(prefix + file));
+            entries.write(new ClassPathResource(file).getContentAsByteArray());
+        }
+
+        URL[] path = {classes.toUri().toURL(), jar.toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(path, WITHOUT_LIBRARIES)) {
+            assertThat(LockUsage.mayFindLocks(PACKAGES, loader)).isTrue();
+        }
     }
 
     @Test
