@@ -38,7 +38,7 @@ final class MessageRecorder implements TransactionalMessages {
     public String send(OutgoingMessage message) {
         String id = "recorded-" + ids.incrementAndGet();
         Optional<Transaction> distributed = RunningTry.current().or(this::distributedTransaction);
-        if (EndedTransaction.isCurrent()) {
+        if (RunningTry.current().isEmpty() && EndedTransaction.isCurrent()) {
             recorded.add(id, message);
             recorded.commit(id);
         } else if (distributed.isPresent()) {

@@ -15,7 +15,7 @@ public final class EndedTransaction {
         if (distributed.isPresent()) {
             // A joined local transaction that rolls back runs its callbacks at once.
             return distributed.get().hasOutcome()
-                    || (ConnectionWork.current().runsLocalTransactions() && isCompleting());
+                    || (ConnectionWork.current().isInUncommittedLocal() && isCompleting());
         }
         return TransactionSynchronizationManager.isActualTransactionActive()
                 ? isCompleting()

@@ -44,9 +44,6 @@ final class SpringTransactionalMessages implements TransactionalMessages {
     @Override
     public String send(OutgoingMessage message) {
         Function<String, StoredMessage> stored = id -> serializer.serialize(message, id);
-        if (EndedTransaction.isCurrent()) {
-            return local.add(stored);
-        }
         Optional<Transaction> ofTry = RunningTry.current();
         if (ofTry.isPresent()) {
             String id = add(ofTry.get(), stored, true);
@@ -56,6 +53,9 @@ final class SpringTransactionalMessages implements TransactionalMessages {
                 branch.write();
             }
             return id;
+        }
+        if (EndedTransaction.isCurrent()) {
+            return local.add(stored);
         }
         Optional<Transaction> distributed = coordinator.get().current();
         Optional<ThreadTransaction> thread = ThreadTransaction.current();

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,8 +47,11 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.transaction.KafkaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -134,6 +138,44 @@ class TransactionalMessagesTests {
                     }));
 
             app.assertDeliveredInAnyOrder("try-committed", "confirm-committed", "cancel-cancelled");
+        });
+    }
+
+    @Test
+    void messageOfATrysCallbackFollowsTheDistributedTransaction() {
+        run(app -> {
+            app.distributed(() -> app.steps().reserve("late-a"));
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> app.distributed(() -> {
+                        app.steps().reserve("late-b");
+                        app.sendAndFail("outer");
+                    }));
+
+            app.assertDeliveredInAnyOrder("try-late-a", "callback-late-a", "confirm-late-a", "cancel-late-b");
+        });
+    }
+
+    @Test
+    void messageAfterAJoinedLocalCommitFollowsTheDistributedTransaction() {
+        run(runner(mode.withoutJta()), app -> {
+            app.context()
+                    .getBean(AbstractPlatformTransactionManager.class)
+                    .addListener(new TransactionExecutionListener() {
+                        @Override
+                        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+                            if (app.coordinator().current().isPresent()) {
+                                app.send("listener");
+                            }
+                        }
+                    });
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> app.distributed(() -> {
+                        app.local(Propagation.REQUIRED, () -> app.send("placed"));
+                        app.sendAndFail("outer");
+                    }));
+
+            app.assertDelivered();
         });
     }
 
@@ -549,6 +591,9 @@ class TransactionalMessagesTests {
         @Try
         public void reserve(String name) {
             messages.send(KafkaMessage.of("try-" + name, "value"));
+            if (name.startsWith("late")) {
+                afterCompletion(() -> messages.send(KafkaMessage.of("callback-" + name, "value")));
+            }
             if (name.equals("failing")) {
                 throw new IllegalStateException("sold out");
             }
