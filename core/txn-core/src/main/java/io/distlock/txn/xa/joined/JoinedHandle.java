@@ -406,7 +406,7 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         }
         JoinedBranch suspended =
                 work.branchOf(pool).filter(JoinedBranch::hasOpenWork).orElse(null);
-        return suspended == null || isJoining() || !suspended.holdsItsLocks()
+        return suspended == null || isJoining() || !suspended.holdsNotedLocks()
                 ? new HashMap<>()
                 : new HashMap<>(suspended.notesFor(beginOnOwn()));
     }
