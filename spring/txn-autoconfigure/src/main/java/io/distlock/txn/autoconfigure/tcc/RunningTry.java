@@ -1,8 +1,13 @@
 package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -13,26 +18,31 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public record RunningTry(Transaction transaction) implements TransactionSynchronization {
 
     /** Set while the callbacks of a committed try run, for which Spring has deactivated synchronization. */
-    private static final ThreadLocal<@Nullable Transaction> COMMITTED = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Committed> COMMITTED = new ThreadLocal<>();
 
     /** Returns the distributed transaction, if the current local transaction is that of a try, and has not rolled back. */
     public static Optional<Transaction> current() {
-        if (!TransactionSynchronizationManager.isSynchronizationActive()) {
-            return Optional.ofNullable(COMMITTED.get());
-        }
-        for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
-            if (known instanceof RunningTry marker) {
-                return Optional.of(marker.transaction());
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
+                if (known instanceof RunningTry marker) {
+                    return Optional.of(marker.transaction());
+                }
             }
         }
-        return Optional.empty();
+        return Optional.ofNullable(COMMITTED.get())
+                .filter(committed -> committed.equals(Committed.onThisThread(committed.transaction())))
+                .map(Committed::transaction);
     }
 
     /** Encloses the callbacks that the application has registered. */
     @Override
     public void beforeCompletion() {
-        TransactionSynchronizationManager.registerSynchronization(new Marker(HIGHEST_PRECEDENCE, transaction));
-        TransactionSynchronizationManager.registerSynchronization(new Marker(LOWEST_PRECEDENCE, null));
+        Committed outer = COMMITTED.get();
+        TransactionSynchronizationManager.registerSynchronization(new Marker(
+                HIGHEST_PRECEDENCE,
+                status -> COMMITTED.set(status == STATUS_COMMITTED ? Committed.onThisThread(transaction) : null)));
+        TransactionSynchronizationManager.registerSynchronization(
+                new Marker(LOWEST_PRECEDENCE, status -> COMMITTED.set(outer)));
     }
 
     void register() {
@@ -41,7 +51,20 @@ public record RunningTry(Transaction transaction) implements TransactionSynchron
         }
     }
 
-    private record Marker(int order, @Nullable Transaction committed) implements TransactionSynchronization {
+    /** A transaction that a callback begins has other connections or, with JTA, another binding. */
+    private record Committed(Transaction transaction, Optional<ThreadTransaction> bound, Set<Object> connections) {
+
+        static Committed onThisThread(Transaction transaction) {
+            return new Committed(
+                    transaction,
+                    ThreadTransaction.current(),
+                    TransactionSynchronizationManager.getResourceMap().values().stream()
+                            .filter(ConnectionHolder.class::isInstance)
+                            .collect(Collectors.toSet()));
+        }
+    }
+
+    private record Marker(int order, IntConsumer action) implements TransactionSynchronization {
 
         @Override
         public int getOrder() {
@@ -50,7 +73,7 @@ public record RunningTry(Transaction transaction) implements TransactionSynchron
 
         @Override
         public void afterCompletion(int status) {
-            COMMITTED.set(status == STATUS_COMMITTED ? committed : null);
+            action.accept(status);
         }
     }
 }

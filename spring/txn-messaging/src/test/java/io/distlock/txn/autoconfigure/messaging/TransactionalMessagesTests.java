@@ -144,6 +144,7 @@ class TransactionalMessagesTests {
     @Test
     void messageOfATrysCallbackFollowsTheDistributedTransaction() {
         run(app -> {
+            app.steps().afterEachTry(() -> app.send("callback"));
             app.distributed(() -> app.steps().reserve("late-a"));
             assertThatIllegalStateException()
                     .isThrownBy(() -> app.distributed(() -> {
@@ -151,7 +152,29 @@ class TransactionalMessagesTests {
                         app.sendAndFail("outer");
                     }));
 
-            app.assertDeliveredInAnyOrder("try-late-a", "callback-late-a", "confirm-late-a", "cancel-late-b");
+            app.assertDeliveredInAnyOrder("try-late-a", "callback", "confirm-late-a", "cancel-late-b");
+        });
+    }
+
+    @Test
+    void onlyANewTransactionInATrysCallbackOutlastsTheRollback() {
+        run(runner(mode.withoutJta()), app -> {
+            app.steps().afterEachTry(() -> {
+                app.local(Propagation.REQUIRES_NEW, () -> {
+                    app.send("audit");
+                    afterCompletion(() -> app.send("after-audit"));
+                });
+                app.local(Propagation.REQUIRED, () -> app.send("helper"));
+                app.send("direct");
+            });
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> app.distributed(() -> {
+                        app.steps().reserve("late");
+                        app.sendAndFail("outer");
+                    }));
+
+            app.assertDeliveredInAnyOrder("audit", "after-audit", "cancel-late");
         });
     }
 
@@ -584,15 +607,21 @@ class TransactionalMessagesTests {
 
         private final TransactionalMessages messages;
 
+        private Runnable callback = () -> {};
+
         Steps(TransactionalMessages messages) {
             this.messages = messages;
+        }
+
+        public void afterEachTry(Runnable callback) {
+            this.callback = callback;
         }
 
         @Try
         public void reserve(String name) {
             messages.send(KafkaMessage.of("try-" + name, "value"));
             if (name.startsWith("late")) {
-                afterCompletion(() -> messages.send(KafkaMessage.of("callback-" + name, "value")));
+                afterCompletion(callback);
             }
             if (name.equals("failing")) {
                 throw new IllegalStateException("sold out");
