@@ -23,7 +23,7 @@ class DispatchCalls {
     }
 
     @GetMapping("/branch/{kind}")
-    @DistributedTransaction
+    @DistributedTransaction(rollbackOnBranchFailure = false) // it returns an error status instead of throwing
     public String asBranch(@PathVariable String kind) {
         return call(kind, "branch-" + kind);
     }
