@@ -3,17 +3,20 @@ package io.distlock.txn.messaging;
 import io.distlock.txn.BranchId;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HexFormat;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The messages of a plain database transaction. Their rows commit with it, so they need no decision. They get their ids just before the
+ * The messages of a plain database transaction. Their rows commit with it, so they need no decision. They get their IDs just before the
  * commit, when the transaction has waited for all its locks. Confined to the thread of the transaction.
  *
- * <p>After a deadlock, InnoDB rolls the transaction back and silently begins another one. A mark from the first buffered message to the
- * write shows that the rows go into the transaction that sent them.
+ * <p>Until then, a rollback that Spring does not report could leave a message without its work: one directly on the connection, or InnoDB's
+ * after a deadlock. A {@link SendCounter} detects that.
  */
 public final class LocalMessages {
 
@@ -23,13 +26,15 @@ public final class LocalMessages {
     private final BranchId branch;
     private final MessageBuffer buffer;
     private final Set<Long> lanes = new LinkedHashSet<>();
-    private final long markId;
-    private boolean needsMark;
-    private boolean isMarked;
+    private final Deque<String> unguarded = new ArrayDeque<>();
+
+    /** For each increment that should remain, the last message before it. */
+    private final Set<String> counted = new HashSet<>();
+
+    /** Present from the first increment until the write. */
+    private Optional<SendCounter> counter = Optional.empty();
 
     LocalMessages(MessageTable table, String tableName, MessageRelay relay, BranchId branch) {
-        this.markId = Long.MIN_VALUE
-                | HexFormat.fromHexDigitsToLong(branch.transaction().log()); // random
         this.table = table;
         this.tableName = tableName;
         this.relay = relay;
@@ -40,33 +45,46 @@ public final class LocalMessages {
     /** Adds the message that the serializer makes for an id, and returns that id. It stays in memory until {@link #write}. */
     public String add(Function<String, StoredMessage> serializer) {
         StoredMessage message = serializer.apply(buffer.nextId());
-        MessageLine line = MessageLine.of(message);
-        needsMark |= buffer.isEmpty(); // a savepoint may have removed an earlier mark
-        buffer.add(line);
+        buffer.add(MessageLine.of(message));
+        unguarded.add(message.id());
         return message.id();
     }
 
-    /** Makes {@link #write} fail if the database ends the transaction before then. Does nothing if that has been done for its messages. */
+    /** Makes {@link #write} fail if the database undoes this call while its messages are not withdrawn. Does nothing without a new message. */
     public void guard(Connection connection) throws SQLException {
-        if (needsMark && !buffer.isEmpty()) {
-            needsMark = false;
-            isMarked = table.mark(connection, tableName, branch, markId);
+        String last = unguarded.peekLast();
+        unguarded.clear();
+        Optional<SendCounter> next = counterOn(connection);
+        if (last != null && next.isPresent() && next.get().increment(connection)) {
+            counter = next;
+            counted.add(last);
         }
+    }
+
+    /** Whether {@link #guard} should wait until nested transactions have committed, because their rollback would leave a lock. */
+    public boolean guardsOutsideNested(Connection connection) throws SQLException {
+        return counterOn(connection)
+                .filter(next -> next.locksIfUndone(counted.size()))
+                .isPresent();
     }
 
     /** Removes a message because the transaction has rolled back to a savepoint before it. */
     public void withdraw(String id) {
         var unused = buffer.remove(id);
+        unguarded.remove(id);
+        counted.remove(id);
     }
 
     /** Inserts the rows. To be called as late as possible before the commit, and after each message that is added later. */
     public void write(Connection connection) throws SQLException {
-        if (isMarked && !unmark(connection)) {
+        if (counter.isPresent() && !counter.get().finish(connection, counted.size())) {
             throw new SQLException(
-                    "the database has rolled back the work that sent it, after a deadlock that the application ignored, or to a savepoint that"
-                            + " was set directly on the connection. Let such an exception end the transaction, and set savepoints through Spring",
+                    "the database has rolled back the work that sent it, after a deadlock that the application ignored, or through a rollback"
+                            + " directly on the connection. Let such an exception end the transaction, and set savepoints through Spring",
                     "40000");
         }
+        counter = Optional.empty();
+        unguarded.clear();
         lanes.addAll(table.insert(connection, tableName, branch, buffer.drain(), false));
     }
 
@@ -75,12 +93,7 @@ public final class LocalMessages {
         relay.committed(lanes);
     }
 
-    /** Returns false if the mark of buffered messages is gone. */
-    private boolean unmark(Connection connection) throws SQLException {
-        if (buffer.isEmpty()) {
-            var unused = table.mark(connection, tableName, branch, markId); // so that the row exists
-        }
-        isMarked = false;
-        return table.unmark(connection, tableName, markId);
+    private Optional<SendCounter> counterOn(Connection connection) throws SQLException {
+        return counter.isPresent() ? counter : table.counter(connection, tableName, branch);
     }
 }

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -33,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class MessageTable implements MessageStore {
 
     public static final String NAME = "distlock_txn_message";
-
-    /** Lower than any lane that a relay reads. */
-    private static final long NO_LANE = -1;
 
     private static final int INLINE_LENGTH_MAX = 8192;
     private static final int ROWS_PER_INSERT = 128;
@@ -124,44 +122,13 @@ public final class MessageTable implements MessageStore {
         return statements.inTransaction(connection -> insert(connection, NAME, branch, List.of(message), false));
     }
 
-    /**
-     * Inserts a row that lasts as long as the caller's transaction, where the database can end that transaction unnoticed. A savepoint
-     * would not do, because the release of an earlier one removes it. Idempotent.
-     *
-     * @param id negative, because a generated one would change the application's {@code LAST_INSERT_ID()}
-     * @return false if the database needs no mark, or the connection accepts no statement while it streams a result
-     */
-    boolean mark(Connection connection, String table, BranchId branch, long id) throws SQLException {
-        SqlDialect dialect = SqlDialect.of(connection);
-        if (!dialect.platform().equals("mysql")) {
-            return false;
-        }
-        try {
-            statements.update(
-                    connection,
-                    ("INSERT INTO %s (id, lane, backdated, participant, transaction_id, branch, held, content_length, content, created_at)"
-                                    + " VALUES (%s, %s, 0, '%s', '%s', '%s', TRUE, 0, SPACE(0), %s) ON DUPLICATE KEY UPDATE held = TRUE")
-                            .formatted(
-                                    table,
-                                    id,
-                                    NO_LANE,
-                                    participant,
-                                    branch.transaction(),
-                                    branch.branch(),
-                                    dialect.now()));
-            return true;
-        } catch (SQLException e) {
-            // Connector/J rejects the statement itself, with no code of its own.
-            if (e.getErrorCode() == 0 && String.valueOf(e.getMessage()).startsWith("Streaming result set")) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    /** Deletes a row of {@link #mark}; false if it has been rolled back. Deleting a missing row locks a gap, which blocks other marks. */
-    boolean unmark(Connection connection, String table, long id) throws SQLException {
-        return statements.update(connection, "DELETE FROM %s WHERE id = %s".formatted(table, id)) > 0;
+    /** Returns a counter for the caller's transaction; empty on a database that has none. */
+    Optional<SendCounter> counter(Connection connection, String table, BranchId branch) throws SQLException {
+        return switch (SqlDialect.of(connection).platform()) {
+            case "postgresql" -> Optional.of(new SettingCounter());
+            case "mysql" -> Optional.of(new RowCounter(statements, table, branch));
+            default -> Optional.empty();
+        };
     }
 
     /** Inserts messages of format 1 ahead of all others in their lanes, in the order of their creation. */

@@ -31,6 +31,8 @@ public final class StatementText {
     private static final Pattern EMPTIED_AT_COMMIT = Pattern.compile("\\bon\\s++commit\\s++delete\\b");
     private static final Pattern DROPPED_AT_COMMIT = Pattern.compile("\\bon\\s++commit\\s++drop\\b");
     private static final Pattern IF_NOT_EXISTS = Pattern.compile("\\bif\\s++not\\s++exists\\b");
+    private static final Pattern SAVEPOINT = Pattern.compile(
+            "(?:^|;)\\s*+(?:savepoint|(rollback)(?:\\s++(?:work|transaction))?\\s++to(?:\\s++savepoint)?)\\s++[\"`]?([\\w$]++)[\"`]?\\s*+(?=;|\\z)");
     private static final String OWN_TABLES = "distlock_";
 
     private final SqlEffect effect;
@@ -38,6 +40,13 @@ public final class StatementText {
 
     /** The result of each lambda that was passed to {@link #once}. */
     private final Map<Function<StatementText, ?>, Object> facts = new ConcurrentHashMap<>();
+
+    /**
+     * Sets a savepoint, or rolls back to one.
+     *
+     * @param name in lower case
+     */
+    public record SavepointCommand(String name, boolean isRollback) {}
 
     /** @param sql for a batch, its statements separated by semicolons */
     public StatementText(SqlEffect effect, String sql) {
@@ -160,6 +169,17 @@ public final class StatementText {
     /** Whether it may roll back to a savepoint. False for a query or a plain write. */
     public boolean mayRollBack() {
         return effect == SqlEffect.UNKNOWN ? !QUERY.matcher(code()).matches() : code().contains("rollback");
+    }
+
+    /** Omits those with unusual names, and those that a procedure runs. */
+    public List<SavepointCommand> savepointCommands() {
+        return effect == SqlEffect.READ
+                ? List.of()
+                : once(text -> SAVEPOINT
+                        .matcher(text.code())
+                        .results()
+                        .map(command -> new SavepointCommand(command.group(2), command.group(1) != null))
+                        .toList());
     }
 
     public boolean isDml() {

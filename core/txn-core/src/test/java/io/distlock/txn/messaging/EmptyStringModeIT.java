@@ -41,14 +41,17 @@ class EmptyStringModeIT extends RelayFixture {
     }
 
     @Test
-    void transactionCanBeMarked() throws SQLException {
+    void sendCanBeCounted() throws SQLException {
         BranchId branch = branchOf(new Instance(true).begin());
         var table = new MessageTable("messages", transactions, Duration.ofMinutes(1), true);
 
         try (Connection connection = pool.getConnection()) {
-            boolean marked = table.mark(connection, "distlock_txn_message", branch, -1);
+            SendCounter counter =
+                    table.counter(connection, "distlock_txn_message", branch).orElseThrow();
+            connection.setAutoCommit(false);
 
-            assertThat(count("distlock_txn_message WHERE held")).isEqualTo(marked ? 1 : 0);
+            assertThat(counter.increment(connection)).isTrue();
+            assertThat(counter.finish(connection, 1)).isTrue();
         }
     }
 }

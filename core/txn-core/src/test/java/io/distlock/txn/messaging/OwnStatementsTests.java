@@ -41,7 +41,6 @@ class OwnStatementsTests {
         requests.claim(request, MINUTE, MINUTE, () -> {});
         requests.complete(request, "{}", MINUTE);
         MessageTable messages = new MessageTable("messages", transactions, MINUTE, true);
-        messages.mark(connection, MessageTable.NAME, BRANCH, -1);
         messages.insert(
                 connection, MessageTable.NAME, BRANCH, List.of(MessageLine.of(RelayFixture.message("1", "a"))), false);
 

@@ -60,6 +60,8 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
     /** The setters other than those below, which are repeated when the handle moves to another connection. */
     private final Map<Method, @Nullable Object[]> settings = new LinkedHashMap<>();
 
+    private final RollbackActions onRollback = new RollbackActions();
+
     private boolean autoCommit;
     private @Nullable Boolean readOnly;
     private @Nullable Integer isolation;
@@ -99,6 +101,12 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
                 JoinedHandle.class.getClassLoader(),
                 new Class<?>[] {Connection.class, JoinedWork.Handle.class},
                 handle);
+    }
+
+    void onRollback(Runnable action) {
+        if (isInJoinedTransaction) {
+            onRollback.add(action);
+        }
     }
 
     void batchQueued() {
@@ -222,6 +230,9 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
             observer.beforeStatement(execution);
         }
         Object result = call.run();
+        if (isInJoinedTransaction) {
+            onRollback.executed(text);
+        }
         work.observers().forEach(observer -> observer.afterStatement(execution));
         return result;
     }
@@ -400,7 +411,7 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
     }
 
     private Map<Object, Object> notes() throws Throwable {
-        if (local != null) {
+        if (local != null || (isInJoinedTransaction && needsBranch(SqlEffect.READ))) {
             JoinedBranch branch = beginOnBranch(SqlEffect.READ);
             return branch.notesFor(branch.borrowed());
         }
@@ -470,10 +481,12 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         Object result = Invocations.forward(connection.connection(), method, arguments);
         if (result != null) {
             session.savepointSet(result);
+            onRollback.savepointSet(result, arguments == null ? null : (String) arguments[0]);
             activeBranch().ifPresent(branch -> branch.writes().savepointSet(result));
         } else if (method.getName().equals("rollback") && arguments != null) {
             Object savepoint = Objects.requireNonNull(arguments[0]);
             activeBranch().ifPresent(branch -> branch.rolledBackTo(savepoint));
+            onRollback.rolledBackTo(savepoint);
             session.rolledBackTo(savepoint, connection);
         }
         return result;
@@ -529,6 +542,7 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         }
         work.observers().forEach(observer -> observer.localEnding(this, end));
         session.transactionEnded(commit);
+        onRollback.ended(commit);
         JoinedBranch.LocalTransaction ending = local;
         local = null;
         isInJoinedTransaction = false;

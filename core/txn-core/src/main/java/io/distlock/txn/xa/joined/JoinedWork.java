@@ -82,7 +82,7 @@ public final class JoinedWork {
 
         /**
          * Returns the notes of the handle's branch for its current schema, which takes a query. The branch forgets them when a rollback may have
-         * released its locks. An independent transaction gets a copy, and one that has not used the branch yet an empty map.
+         * released its locks. An independent transaction gets a copy, and other work outside the branch an empty map.
          */
         Map<Object, Object> notes() throws SQLException;
     }
@@ -171,6 +171,11 @@ public final class JoinedWork {
     /** The listener gets each statement other than a plain read. An empty one stands for a use of the driver's API. */
     public void onChange(Consumer<StatementText> listener) {
         changeListeners.add(listener);
+    }
+
+    /** Runs an action if an open local transaction rolls back, entirely or to an earlier savepoint. It can run once for each. */
+    public void onLocalRollback(Runnable action) {
+        handles.forEach(handle -> handle.onRollback(action));
     }
 
     /** A rollback can discard a batch before it runs. */

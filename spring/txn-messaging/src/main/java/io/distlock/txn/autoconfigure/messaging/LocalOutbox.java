@@ -204,12 +204,20 @@ final class LocalOutbox {
             this.withdrawal = withdrawal;
         }
 
-        String add(Function<String, StoredMessage> serializer) {
+        String add(Function<String, StoredMessage> serializer) throws SQLException {
             String id = messages.add(serializer);
             if (awaitsWrite) {
                 withdrawal.add(id);
-                hooks.outsideNested(
-                        holder, this::guard); // InnoDB keeps a gap lock for an insert that a savepoint undoes
+                try {
+                    if (messages.guardsOutsideNested(holder.getConnection())) {
+                        hooks.outsideNested(holder, this::guard);
+                    } else {
+                        guard();
+                    }
+                } catch (SQLException | RuntimeException e) {
+                    messages.withdraw(id); // the application may recover with a savepoint
+                    throw e;
+                }
             } else {
                 run();
             }

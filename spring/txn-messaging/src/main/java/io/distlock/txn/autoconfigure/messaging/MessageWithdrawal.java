@@ -20,20 +20,25 @@ final class MessageWithdrawal implements TransactionSynchronization {
     /** How many messages precede each savepoint. An unknown savepoint precedes all. */
     private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>(1);
 
+    private boolean hasEnded;
+
     private MessageWithdrawal(Object owner, Consumer<String> withdraw) {
         this.owner = owner;
         this.withdraw = withdraw;
     }
 
-    /** Ties a message to the current synchronization scope, which gets one instance for all messages of an owner. */
-    static void register(Object owner, Consumer<String> withdraw, String id) {
+    /**
+     * Ties a message to the current synchronization scope, which gets one instance for all messages of an owner.
+     *
+     * @return withdraws this message and later ones, unless the scope has ended; idempotent
+     */
+    static Runnable register(Object owner, Consumer<String> withdraw, String id) {
         for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
             if (known instanceof MessageWithdrawal withdrawal && withdrawal.owner.equals(owner)) {
-                withdrawal.ids.add(id);
-                return;
+                return withdrawal.addUndoable(id);
             }
         }
-        begin(owner, withdraw).add(id);
+        return begin(owner, withdraw).addUndoable(id);
     }
 
     /** Registers an instance in the current synchronization scope. It also accepts messages while that scope is suspended. */
@@ -58,10 +63,25 @@ final class MessageWithdrawal implements TransactionSynchronization {
     }
 
     @Override
+    public void beforeCompletion() {
+        hasEnded = true;
+    }
+
+    @Override
     public void afterCompletion(int status) {
         if (status != STATUS_COMMITTED) {
             withdrawFrom(0);
         }
+    }
+
+    private Runnable addUndoable(String id) {
+        int position = ids.size();
+        add(id);
+        return () -> {
+            if (!hasEnded && position < ids.size() && ids.get(position).equals(id)) {
+                withdrawFrom(position);
+            }
+        };
     }
 
     private void withdrawFrom(int first) {

@@ -94,13 +94,14 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         if (canRollBackInPart && TransactionSynchronizationManager.isSynchronizationActive()) {
             Optional<ThreadTransaction> counted = ThreadTransaction.current()
                     .filter(any -> RunningTry.current().isEmpty());
-            MessageWithdrawal.register(
+            Runnable withdrawal = MessageWithdrawal.register(
                     branch,
                     withdrawn -> {
                         branch.withdraw(withdrawn);
                         counted.ifPresent(ThreadTransaction::messageWithdrawn);
                     },
                     id);
+            counted.ifPresent(thread -> thread.work().onLocalRollback(withdrawal));
         }
         return id;
     }

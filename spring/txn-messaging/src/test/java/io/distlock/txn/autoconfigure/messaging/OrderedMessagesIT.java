@@ -51,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -82,6 +83,28 @@ class OrderedMessagesIT {
 
     private static final String LOCK_ROW = "UPDATE ordered_stock SET pieces = pieces + 1 WHERE id = 1";
     private static final Logger RELAY_LOG = (Logger) LoggerFactory.getLogger(MessageRelay.class);
+
+    /** The rollbacks that Spring does not report to synchronizations. */
+    enum DirectRollback {
+        SAVEPOINT,
+        SQL,
+        WHOLE;
+
+        void undo(ApplicationContext context, Runnable work) {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+                Savepoint savepoint = connection.setSavepoint();
+                jdbc.execute("SAVEPOINT Part");
+                work.run();
+                switch (this) {
+                    case SAVEPOINT -> connection.rollback(savepoint);
+                    case SQL -> jdbc.execute("ROLLBACK TO SAVEPOINT part");
+                    case WHOLE -> connection.rollback();
+                }
+                return true;
+            });
+        }
+    }
 
     private static DatabaseServer server;
 
@@ -194,20 +217,103 @@ class OrderedMessagesIT {
         });
     }
 
-    /** Only MySQL and MariaDB have a row that reveals it. */
-    @Test
-    void rollbackToASavepointOfTheConnectionFailsTheCommitWhereItIsSeen() {
-        instance(database()).run(context -> {
-            Throwable failure = catchThrowable(() -> local(context, () -> context.getBean(JdbcTemplate.class)
-                    .execute((ConnectionCallback<Boolean>) connection -> {
-                        Savepoint savepoint = connection.setSavepoint();
-                        send(context, "undone");
-                        connection.rollback(savepoint);
-                        return true;
-                    })));
+    @ParameterizedTest
+    @EnumSource
+    void rollbackOnTheConnectionFailsAPlainTransactionIfItUndoesASend(DirectRollback rollback) {
+        ServiceDatabase database = database();
+        instance(database).run(context -> {
+            for (boolean isFirst : List.of(true, false)) {
+                assertThatExceptionOfType(RuntimeException.class)
+                        .isThrownBy(() -> local(context, () -> {
+                            if (!isFirst) {
+                                send(context, "earlier");
+                            }
+                            rollback.undo(context, () -> send(context, "undone"));
+                            context.getBean(JdbcTemplate.class).update(LOCK_ROW);
+                            send(context, "later");
+                        }))
+                        .withMessageContaining("set savepoints through Spring");
+            }
+            local(context, () -> send(context, "next"));
 
-            assertThat(String.valueOf(failure))
-                    .contains(DatabaseServer.isPostgres() ? "null" : "set savepoints through Spring");
+            assertDelivered("next");
+            assertThat(broker.delivered).containsOnly("next");
+            assertThat(database.jdbc().queryForObject("SELECT pieces FROM ordered_stock", Integer.class))
+                    .isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void rollbackOnAJoinedConnectionWithdrawsItsMessages(DirectRollback rollback) {
+        instance(database()).withPropertyValues("distlock.txn.services=orders").run(context -> {
+            distributed(context, () -> {
+                local(context, () -> send(context, "committed"));
+                local(context, () -> {
+                    send(context, "earlier");
+                    rollback.undo(context, () -> send(context, "undone"));
+                    send(context, "later");
+                });
+            });
+
+            if (rollback == DirectRollback.WHOLE) {
+                assertDelivered("committed", "later");
+            } else {
+                assertDelivered("committed", "earlier", "later");
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void savepointsAndCommitsOnTheConnectionPassIfTheyUndoNoSend(boolean isDistributed) {
+        ServiceDatabase database = database();
+        instance(database).withPropertyValues("distlock.txn.services=orders").run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            Runnable commit = () -> jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+                connection.commit();
+                return true;
+            });
+            Runnable work = () -> local(context, () -> {
+                send(context, "first");
+                DirectRollback.SAVEPOINT.undo(context, () -> jdbc.update(LOCK_ROW));
+                commit.run();
+                send(context, "second");
+                DirectRollback.SQL.undo(context, () -> jdbc.update(LOCK_ROW));
+                send(context, "third");
+                commit.run();
+            });
+
+            if (isDistributed) {
+                distributed(context, work);
+            } else {
+                work.run();
+            }
+
+            assertDelivered("first", "second", "third");
+            awaitNone(database, MessageTable.NAME);
+        });
+    }
+
+    /** Only PostgreSQL rejects statements after a failed one. */
+    @Test
+    void messageIsDeliveredOnlyIfItsSendSucceeds() {
+        instance(database()).run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+
+            local(context, () -> {
+                DirectRollback.SAVEPOINT.undo(context, () -> {
+                    assertThat(catchThrowable(() -> jdbc.update("INSERT INTO ordered_stock VALUES (1, 0)")))
+                            .isNotNull();
+                    if (DatabaseServer.isPostgres()) {
+                        assertThat(catchThrowable(() -> send(context, "failed")))
+                                .isNotNull();
+                    }
+                });
+                send(context, "later");
+            });
+
+            assertDelivered("later");
         });
     }
 
@@ -520,10 +626,10 @@ class OrderedMessagesIT {
         await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.contains("unanswered"));
     }
 
-    private void assertDelivered(String first, String second) {
+    private void assertDelivered(String... last) {
         broker.answer.complete(null);
-        await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.containsAll(List.of(first, second)));
-        assertThat(broker.delivered.stream().distinct()).endsWith(first, second);
+        await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.containsAll(List.of(last)));
+        assertThat(broker.delivered.stream().distinct()).endsWith(last).doesNotContain("undone", "failed");
     }
 
     private static void inBackground(CompletableFuture<Void> done, Runnable work) {

@@ -1,0 +1,65 @@
+package io.distlock.txn.xa.joined;
+
+import io.distlock.txn.sql.StatementText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a rollback of one local transaction undoes in memory. Unlike a synchronization, it also follows the savepoints that the application
+ * sets directly on the connection. Confined to one thread at a time.
+ */
+final class RollbackActions {
+
+    private final List<Runnable> actions = new ArrayList<>();
+
+    /** How many actions precede each savepoint. */
+    private final Map<Object, Integer> savepoints = new WeakHashMap<>(2);
+
+    private final Map<String, Integer> names = new HashMap<>();
+
+    void add(Runnable action) {
+        actions.add(action);
+    }
+
+    void savepointSet(Object savepoint, @Nullable String name) {
+        savepoints.put(savepoint, actions.size());
+        if (name != null) {
+            names.put(name.toLowerCase(Locale.ROOT), actions.size());
+        }
+    }
+
+    void rolledBackTo(Object savepoint) {
+        runFrom(savepoints.get(savepoint));
+    }
+
+    void executed(StatementText text) {
+        for (StatementText.SavepointCommand command : text.savepointCommands()) {
+            if (command.isRollback()) {
+                runFrom(names.get(command.name()));
+            } else {
+                names.put(command.name(), actions.size());
+            }
+        }
+    }
+
+    void ended(boolean hasCommitted) {
+        runFrom(hasCommitted ? actions.size() : 0);
+        actions.clear();
+        savepoints.clear();
+        names.clear();
+    }
+
+    /** @param first null for a savepoint that was not seen */
+    private void runFrom(@Nullable Integer first) {
+        if (first != null && first < actions.size()) {
+            List<Runnable> undone = actions.subList(first, actions.size());
+            undone.forEach(Runnable::run);
+            undone.clear();
+        }
+    }
+}
