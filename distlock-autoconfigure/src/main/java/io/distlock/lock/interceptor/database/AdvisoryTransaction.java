@@ -5,6 +5,7 @@ import io.distlock.jdbc.SqlDialect;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.engine.Acquisition;
 import io.distlock.spring.ActiveSynchronizations;
+import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.IsolationGuard;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -37,6 +38,9 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
 
     /** Lets a transaction that is just ending, or a concurrent one of the same holder, pass without a wait time. */
     private static final Duration WAIT_MIN = Duration.ofMillis(100);
+
+    /** Fewer locks cost less to take again than the query for the notes of a branch. */
+    private static final int NOTED_LOCKS_MIN = 8;
 
     /** ER_UNKNOWN_ERROR, with which proxies reject a function. */
     private static final int MYSQL_UNKNOWN_ERROR = 1105;
@@ -103,6 +107,9 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
                 missing.add(each);
             }
         }
+        Set<Acquisition> ofBranch = missing.size() < NOTED_LOCKS_MIN ? new HashSet<>() : heldByBranch();
+        missing.stream().filter(ofBranch::contains).forEach(held::add);
+        missing.removeIf(ofBranch::contains);
         boolean isFirst = false;
         long start = System.nanoTime();
         while (!isEnded && !missing.isEmpty() && !Boolean.FALSE.equals(locks.worksIn(database))) {
@@ -112,6 +119,7 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
                 if (answers.get(i) == 1) {
                     isFirst |= held.add(each) && each.advisoryLockTaken(this);
                     undone.remove(each);
+                    ofBranch.add(each);
                     missing.remove(i);
                 } else if (isHeldByPeer(each)) {
                     missing.remove(i);
@@ -153,6 +161,15 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
             }
             held.forEach(each -> each.advisoryLocks().remove(this));
         }
+    }
+
+    /** Returns the mutable set of locks that earlier local transactions have left in the same branch of a distributed transaction. */
+    @SuppressWarnings("unchecked") // only this method uses that key
+    private Set<Acquisition> heldByBranch() {
+        return DeferredCommit.joining()
+                .map(commit -> (Set<Acquisition>)
+                        commit.notesOf(connection).computeIfAbsent(locks, any -> new HashSet<Acquisition>()))
+                .orElseGet(HashSet::new);
     }
 
     /** Returns no answers if the database lacks the function or the right to it. */

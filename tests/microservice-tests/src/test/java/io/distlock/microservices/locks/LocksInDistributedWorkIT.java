@@ -34,8 +34,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -119,13 +119,16 @@ class LocksInDistributedWorkIT {
 
     /** A branch without work restarts, and a rollback to a savepoint releases the locks that followed it. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void laterLocalTransactionTakesAReleasedAdvisoryLockAgainOnPostgres(boolean rollsBack) {
+    @CsvSource({"false, 0", "true, 0", "false, 10", "true, 10"})
+    void laterLocalTransactionTakesAReleasedAdvisoryLockAgainOnPostgres(boolean rollsBack, int earlierLocks) {
         Runnable sale = () -> rival.locks.run(stock, () -> rival.methods.transactional(rival::sell));
 
         joined.methods.distributed(() -> {
             if (rollsBack) {
                 joined.sell();
+            }
+            for (int key = 0; key < earlierLocks; key++) {
+                joined.locks.run(LockRequest.of("price", key), () -> {});
             }
             for (int attempt = 0; attempt < 3; attempt++) {
                 var unused = catchThrowable(() -> joined.locks.run(
