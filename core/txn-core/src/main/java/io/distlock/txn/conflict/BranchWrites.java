@@ -1,5 +1,6 @@
 package io.distlock.txn.conflict;
 
+import org.jspecify.annotations.Nullable;
 import io.distlock.txn.sql.SqlEffect;
 import io.distlock.txn.sql.SqlNames;
 import io.distlock.txn.sql.StatementText;
@@ -28,6 +29,9 @@ public final class BranchWrites {
     private boolean wasAttempted;
     private boolean remains;
 
+    /** A loop adds the names of its statement once. */
+    private @Nullable StatementText previous;
+
     /**
      * Records a statement other than a plain read, before it runs. The tables of a locking read count too.
      *
@@ -42,8 +46,11 @@ public final class BranchWrites {
             return true;
         }
         boolean hasTargets = !statement.targets().isEmpty();
-        names.addAll(hasTargets || !text.mayLock() ? statement.changes() : statement.tables());
-        names.addAll(statement.routines());
+        if (!text.equals(previous)) {
+            previous = text;
+            names.addAll(hasTargets || !text.mayLock() ? statement.changes() : statement.tables());
+            names.addAll(statement.routines());
+        }
         wasAttempted |= hasTargets;
         return hasTargets;
     }
@@ -72,6 +79,7 @@ public final class BranchWrites {
     /** The branch is empty again. */
     public void clear() {
         names.clear();
+        previous = null;
         rowChanges.clear();
         hasStatements = false;
         isUndetermined = false;

@@ -86,26 +86,23 @@ public final class ArgumentSnapshot {
         List<@Nullable Object> pending = new ArrayList<>(Collections.singletonList(argument));
         for (int next = 0; next < pending.size() && parts.size() < OBJECTS_MAX; next++) {
             Object object = pending.get(next);
-            if (object != null && canChange(object) && seen.add(object)) {
+            if (object != null && ObjectState.canChange(object) && seen.add(object)) {
                 List<@Nullable Object> contents = contentsOf(object);
                 if (contents != null) {
                     parts.add(new Part(index, object, contents));
-                    pending.addAll(contents);
+                    for (Object content : contents) {
+                        if (content != null && ObjectState.canChange(content)) {
+                            pending.add(content);
+                        }
+                    }
                 }
             }
         }
     }
 
-    private static boolean canChange(Object object) {
-        return !ObjectState.isValue(object)
-                || object instanceof Date
-                || object instanceof Appendable
-                || object.getClass().getPackageName().equals("java.util.concurrent.atomic");
-    }
-
     /** Null if the object cannot be read, for example while another thread changes it. */
     private static @Nullable List<@Nullable Object> contentsOf(Object object) {
-        List<@Nullable Object> contents = new ArrayList<>();
+        List<@Nullable Object> contents = new ArrayList<>(4);
         try {
             if (ObjectState.isContainer(object)) {
                 return ObjectState.isLoaded(object) ? ObjectState.elementsOf(object) : null;
@@ -136,8 +133,11 @@ public final class ArgumentSnapshot {
         if (before == null || after == null) {
             return true;
         }
-        return before.size() == after.size()
-                && IntStream.range(0, before.size()).allMatch(i -> isSame(before.get(i), after.get(i)));
+        boolean areSame = before.size() == after.size();
+        for (int i = 0; areSame && i < before.size(); i++) {
+            areSame = isSame(before.get(i), after.get(i));
+        }
+        return areSame;
     }
 
     /** JPA replaces the collections of an entity with its own, which have the same elements. A getter can replace null with an empty one. */

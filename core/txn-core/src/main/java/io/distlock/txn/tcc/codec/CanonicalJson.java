@@ -26,6 +26,9 @@ final class CanonicalJson {
     /** The sorted properties for each list of names, which the elements of a large argument share. */
     private final Map<List<String>, List<Property>> layouts = new HashMap<>();
 
+    /** That of the previous object. */
+    private List<Property> layout = List.of();
+
     private CanonicalJson(Consumer<String> out) {
         this.out = out;
     }
@@ -39,7 +42,7 @@ final class CanonicalJson {
 
     private void append(JsonNode node) {
         if (node.isObject()) {
-            List<Property> properties = layouts.computeIfAbsent(List.copyOf(node.propertyNames()), CanonicalJson::sort);
+            List<Property> properties = layoutOf(node);
             text.append('{');
             for (int i = 0; i < properties.size(); i++) {
                 text.append(i == 0 ? "" : ",").append(properties.get(i).prefix());
@@ -63,6 +66,8 @@ final class CanonicalJson {
             text.append('"');
         } else if (node.isString()) {
             quote(node.stringValue(), text);
+        } else if (node.isInt() || node.isLong()) {
+            text.append(node.longValue());
         } else if (node.isBigDecimal()) {
             text.append(node.decimalValue().stripTrailingZeros());
         } else if (node.isIntegralNumber() || node.isBoolean() || isFinite(node)) {
@@ -71,6 +76,17 @@ final class CanonicalJson {
             text.append(node); // this creates a generator, which is too slow for the common values
         }
         drainAbove(CHUNK_BYTES);
+    }
+
+    private List<Property> layoutOf(JsonNode object) {
+        boolean fits = object.size() == layout.size();
+        for (int i = 0; fits && i < layout.size(); i++) {
+            fits = object.has(layout.get(i).name());
+        }
+        if (!fits) {
+            layout = layouts.computeIfAbsent(List.copyOf(object.propertyNames()), CanonicalJson::sort);
+        }
+        return layout;
     }
 
     private void drainAbove(int length) {
@@ -91,8 +107,24 @@ final class CanonicalJson {
                 .toList();
     }
 
+    /** Includes the slash, which only some versions of Jackson escape. */
+    private static boolean needsEscapes(String value) {
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (c < ' ' || c == '"' || c == '\\' || c == '/') {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static StringBuilder quote(String value, StringBuilder target) {
-        JsonStringEncoder.getInstance().quoteAsString(value, target.append('"'));
+        target.append('"');
+        if (needsEscapes(value)) {
+            JsonStringEncoder.getInstance().quoteAsString(value, target);
+        } else {
+            target.append(value); // the encoder appends each character separately
+        }
         return target.append('"');
     }
 }

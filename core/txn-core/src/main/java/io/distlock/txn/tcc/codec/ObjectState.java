@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc.codec;
 
+import java.util.Date;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -40,6 +41,36 @@ final class ObjectState {
         }
     };
 
+    /** Cached, because a large argument has thousands of objects, and a failing test for an interface is slow. */
+    private static final ClassValue<Kind> KINDS = new ClassValue<>() {
+        @Override
+        protected Kind computeValue(Class<?> type) {
+            Class<?> parent = type.getSuperclass();
+            if (Stream.of(Collection.class, Map.class, Optional.class, AtomicReference.class, Object[].class)
+                    .anyMatch(container -> container.isAssignableFrom(type))) {
+                return Kind.CONTAINER;
+            }
+            if (!Enum.class.isAssignableFrom(type)
+                    && !type.getName().startsWith("java.")
+                    && GeneratedValue.of(type).isEmpty()
+                    && (parent == null || !parent.getName().startsWith("com.google.protobuf.GeneratedMessage"))) {
+                return Kind.OTHER;
+            }
+            return Date.class.isAssignableFrom(type)
+                            || Appendable.class.isAssignableFrom(type)
+                            || type.getPackageName().equals("java.util.concurrent.atomic")
+                    ? Kind.MUTABLE_VALUE
+                    : Kind.VALUE;
+        }
+    };
+
+    private enum Kind {
+        CONTAINER,
+        VALUE,
+        MUTABLE_VALUE,
+        OTHER
+    }
+
     private ObjectState() {}
 
     /** Returns the fields that hold data, without those that compilers and proxies add. */
@@ -57,12 +88,12 @@ final class ObjectState {
 
     /** Whether the object is compared as a whole. Lite messages of Protocol Buffers cache data in their fields too. */
     static boolean isValue(Object object) {
-        Class<?> parent = object.getClass().getSuperclass();
-        return !isContainer(object)
-                && (object instanceof Enum<?>
-                        || object.getClass().getName().startsWith("java.")
-                        || GeneratedValue.of(object.getClass()).isPresent()
-                        || (parent != null && parent.getName().startsWith("com.google.protobuf.GeneratedMessage")));
+        Kind kind = KINDS.get(object.getClass());
+        return kind == Kind.VALUE || kind == Kind.MUTABLE_VALUE;
+    }
+
+    static boolean canChange(Object object) {
+        return KINDS.get(object.getClass()) != Kind.VALUE;
     }
 
     /** Whether a field with this value is waiting for a generated one. */
@@ -71,11 +102,7 @@ final class ObjectState {
     }
 
     static boolean isContainer(Object object) {
-        return object instanceof Collection<?>
-                || object instanceof Map<?, ?>
-                || object instanceof Optional<?>
-                || object instanceof AtomicReference<?>
-                || object instanceof Object[];
+        return KINDS.get(object.getClass()) == Kind.CONTAINER;
     }
 
     /** Returns the elements of a container that is loaded. A map has its keys and values in turn. */
