@@ -1,5 +1,6 @@
 package io.distlock.benchmarks.measure;
 
+import java.time.Duration;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Collection;
@@ -12,19 +13,24 @@ public final class JitWarmUp {
 
     private static final double IDLE_SHARE = 0.1;
 
+    /** The JVM counts a compilation only when it ends, so a shorter window mistakes a long one for idleness. */
+    private static final Duration WINDOW = Duration.ofSeconds(3);
+
     private JitWarmUp() {}
 
-    /** Gives the contenders turns until compilation takes less than a tenth of a round, or each has had the comparison's warm-up time. */
+    /** Gives the contenders turns until compilation takes less than a tenth of the time, or each has had the comparison's warm-up time. */
     public static void run(Comparison comparison, Collection<Measurement> contenders) throws Exception {
         CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
         long rounds = comparison.warmUp().dividedBy(comparison.length());
         double share = 1;
-        for (long round = 1; round <= rounds && share >= IDLE_SHARE; round++) {
+        for (long round = 0; round < rounds && share >= IDLE_SHARE; ) {
             long compiledMillis = compiler.getTotalCompilationTime();
             long start = System.nanoTime();
-            for (Measurement contender : contenders) {
-                var unused = contender.take(comparison.length());
-            }
+            do {
+                for (Measurement contender : contenders) {
+                    var unused = contender.take(comparison.length());
+                }
+            } while (++round < rounds && System.nanoTime() - start < WINDOW.toNanos());
             share = (compiler.getTotalCompilationTime() - compiledMillis) * 1e6 / (System.nanoTime() - start);
             comparison.report().progress("warm-up round %d: the compiler was busy for %.0f%%", round, 100 * share);
         }
