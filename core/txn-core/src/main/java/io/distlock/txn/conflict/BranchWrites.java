@@ -1,6 +1,5 @@
 package io.distlock.txn.conflict;
 
-import org.jspecify.annotations.Nullable;
 import io.distlock.txn.sql.SqlEffect;
 import io.distlock.txn.sql.SqlNames;
 import io.distlock.txn.sql.StatementText;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the statements of one branch have written, according to their SQL. Confined to the thread of the transaction, apart from {@link

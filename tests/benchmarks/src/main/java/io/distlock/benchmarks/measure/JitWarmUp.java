@@ -1,8 +1,8 @@
 package io.distlock.benchmarks.measure;
 
-import java.time.Duration;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.Collection;
 
 /**

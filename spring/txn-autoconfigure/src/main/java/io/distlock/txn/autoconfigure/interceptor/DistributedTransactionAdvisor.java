@@ -39,7 +39,8 @@ public final class DistributedTransactionAdvisor extends AbstractPointcutAdvisor
                 ApplicationProblems.of(beans)));
         this.advice = SingletonSupplier.of(() -> new DistributedTransactionInterceptor(
                 attributes(),
-                SingletonSupplier.of(() -> beans.getBean(SpringTransactionCoordinator.class).manager()),
+                SingletonSupplier.of(
+                        () -> beans.getBean(SpringTransactionCoordinator.class).manager()),
                 SingletonSupplier.of(() ->
                         beans.getBean(DistributedTransactionProperties.class).completionTimeout()),
                 ApplicationProblems.of(beans)));
