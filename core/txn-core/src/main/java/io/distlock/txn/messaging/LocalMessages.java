@@ -77,7 +77,11 @@ public final class LocalMessages {
 
     /** Inserts the rows. To be called as late as possible before the commit, and after each message that is added later. */
     public void write(Connection connection) throws SQLException {
-        if (counter.isPresent() && !counter.get().finish(connection, counted.size())) {
+        SendCounter.Insert insert =
+                (target, returning) -> lanes.addAll(table.insert(target, tableName, branch, buffer.drain(), returning));
+        if (counter.isEmpty()) {
+            insert.run(connection, Optional.empty());
+        } else if (!counter.get().finish(connection, counted.size(), insert)) {
             throw new SQLException(
                     "the database has rolled back the work that sent it, after a deadlock that the application ignored, or through a rollback"
                             + " directly on the connection. Let such an exception end the transaction, and set savepoints through Spring",
@@ -85,7 +89,6 @@ public final class LocalMessages {
         }
         counter = Optional.empty();
         unguarded.clear();
-        lanes.addAll(table.insert(connection, tableName, branch, buffer.drain(), false));
     }
 
     /** Starts the delivery. If the process dies before this, a relay finds the rows. */

@@ -60,6 +60,16 @@ public final class MessageTable implements MessageStore {
             JOIN distlock_txn_branch b ON b.transaction_id = m.transaction_id AND b.branch = m.branch
             WHERE m.held AND m.%s AND b.%s AND b.state = 'CANCELLED' LIMIT 500""";
 
+    /** What each INSERT statement also reads, on PostgreSQL. */
+    record Returning(String columns, Reader reader) {
+
+        @FunctionalInterface
+        interface Reader {
+
+            void read(ResultSet row) throws SQLException;
+        }
+    }
+
     private final String participant;
     private final String isOwn;
     private final MessageStatements statements;
@@ -114,7 +124,18 @@ public final class MessageTable implements MessageStore {
     Set<Long> insert(
             Connection connection, String table, BranchId branch, Collection<MessageLine> messages, boolean held)
             throws SQLException {
-        return insert(connection, table, branch, messages, held, null);
+        return insert(connection, table, branch, messages, held, null, Optional.empty());
+    }
+
+    /** Inserts messages that are not held in the caller's transaction, and returns their lanes. */
+    Set<Long> insert(
+            Connection connection,
+            String table,
+            BranchId branch,
+            Collection<MessageLine> messages,
+            Optional<Returning> returning)
+            throws SQLException {
+        return insert(connection, table, branch, messages, false, null, returning);
     }
 
     /** Inserts a message in a transaction of its own, and returns its lane. */
@@ -135,7 +156,13 @@ public final class MessageTable implements MessageStore {
     void insertBackdated(Connection connection, BranchId branch, Instant created, List<StoredMessage> messages)
             throws SQLException {
         var unused = insert(
-                connection, NAME, branch, messages.stream().map(MessageLine::of).toList(), false, created);
+                connection,
+                NAME,
+                branch,
+                messages.stream().map(MessageLine::of).toList(),
+                false,
+                created,
+                Optional.empty());
     }
 
     /** Lets the held messages of a branch go in the caller's transaction, and returns some of their lanes. */
@@ -335,14 +362,16 @@ public final class MessageTable implements MessageStore {
             BranchId branch,
             Collection<MessageLine> messages,
             boolean held,
-            @Nullable Instant created)
+            @Nullable Instant created,
+            Optional<Returning> returning)
             throws SQLException {
         SqlDialect dialect = SqlDialect.of(connection);
         String values = "(?, ?, ?, ?, ?, ?, ?, ?, " + (created == null ? dialect.now() : "?") + ")";
         long backdated = created == null ? 0 : Long.MIN_VALUE + ChronoUnit.MICROS.between(Instant.EPOCH, created);
         Set<Long> lanes = new LinkedHashSet<>();
         for (List<MessageLine> chunk : chunks(messages)) {
-            String sql = "INSERT INTO " + table + INSERTED_COLUMNS + values + (", " + values).repeat(chunk.size() - 1);
+            String sql = "INSERT INTO " + table + INSERTED_COLUMNS + values + (", " + values).repeat(chunk.size() - 1)
+                    + returning.map(wanted -> " RETURNING " + wanted.columns()).orElse("");
             try (PreparedStatement insert = statements.prepare(connection, sql)) {
                 int index = 1;
                 for (MessageLine message : chunk) {
@@ -360,7 +389,14 @@ public final class MessageTable implements MessageStore {
                         dialect.setInstant(insert, index++, created);
                     }
                 }
-                insert.executeUpdate();
+                if (returning.isPresent()) {
+                    try (ResultSet row = insert.executeQuery()) {
+                        row.next();
+                        returning.get().reader().read(row);
+                    }
+                } else {
+                    insert.executeUpdate();
+                }
             }
         }
         return lanes;

@@ -5,6 +5,7 @@ import io.distlock.txn.BranchId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** Counts on MySQL and MariaDB, whose variables ignore rollbacks, in a row of the message table that no relay reads. */
 final class RowCounter implements SendCounter {
@@ -47,13 +48,16 @@ final class RowCounter implements SendCounter {
     }
 
     @Override
-    public boolean finish(Connection connection, int expected) throws SQLException {
+    public boolean finish(Connection connection, int expected, Insert insert) throws SQLException {
         if (expected == 0) {
             var unused = increment(connection); // deleting a missing row would lock a gap
         }
-        return statements.update(
-                        connection, "DELETE FROM %s WHERE id = %s AND attempts >= %s".formatted(table, id, expected))
-                > 0;
+        String delete = "DELETE FROM %s WHERE id = %s AND attempts >= %s".formatted(table, id, expected);
+        if (statements.update(connection, delete) == 0) {
+            return false;
+        }
+        insert.run(connection, Optional.empty());
+        return true;
     }
 
     /** InnoDB keeps a gap lock for an insert that a savepoint undoes. */

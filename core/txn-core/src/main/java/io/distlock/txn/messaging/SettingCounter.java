@@ -2,21 +2,22 @@ package io.distlock.txn.messaging;
 
 import io.distlock.jdbc.DriverConnection;
 import io.distlock.jdbc.ReplicaCheck;
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /**
- * Counts on PostgreSQL, in a setting that ends with the transaction. Unlike a row, it leaves nothing to vacuum. Its queries bypass the pool,
- * because Druid's wall filter rejects {@code current_setting}.
+ * Counts on PostgreSQL, in a setting that ends with the transaction. Unlike a row, it leaves nothing to vacuum, and the insert can return it.
+ * The statements bypass the pool, because Druid's wall filter rejects {@code current_setting}.
  */
 final class SettingCounter implements SendCounter {
 
     private static final String COUNT = "CAST(concat('0', current_setting('distlock.sent', true)) AS int)";
     private static final String INCREMENT =
             "SELECT txid_current(), set_config('distlock.sent', CAST(%s + 1 AS text), true)".formatted(COUNT);
-    private static final String READ = "SELECT txid_current(), " + COUNT;
 
     private long transaction;
     private int count;
@@ -26,15 +27,21 @@ final class SettingCounter implements SendCounter {
 
     @Override
     public boolean increment(Connection connection) throws SQLException {
-        update(connection, INCREMENT);
+        Connection driver = DriverConnection.of(connection);
+        try (PreparedStatement select = driver.prepareStatement(INCREMENT + ReplicaCheck.ROUTED_AS_WRITE);
+                ResultSet row = select.executeQuery()) {
+            row.next();
+            update(driver, row);
+        }
         return true;
     }
 
     @Override
-    public boolean finish(Connection connection, int expected) throws SQLException {
-        if (expected > 0) {
-            update(connection, READ);
-        }
+    public boolean finish(Connection connection, int expected, Insert insert) throws SQLException {
+        Connection driver = DriverConnection.of(connection);
+        insert.run(
+                driver,
+                Optional.of(new MessageTable.Returning("txid_current(), " + COUNT, row -> update(driver, row))));
         return committed + count >= expected;
     }
 
@@ -43,22 +50,16 @@ final class SettingCounter implements SendCounter {
         return false;
     }
 
-    private void update(Connection connection, String query) throws SQLException {
-        long[] row = select(connection, query);
-        if (count > 0 && row[0] != transaction) {
-            String status = "SELECT 0, CASE txid_status(%s) WHEN 'committed' THEN %s ELSE 0 END";
-            committed += Math.toIntExact(select(connection, status.formatted(transaction, count))[1]);
+    private void update(Connection driver, ResultSet row) throws SQLException {
+        if (count > 0 && row.getLong(1) != transaction && hasCommitted(driver)) {
+            committed += count;
         }
-        transaction = row[0];
-        count = Math.toIntExact(row[1]);
+        transaction = row.getLong(1);
+        count = row.getInt(2);
     }
 
-    private static long[] select(Connection connection, String query) throws SQLException {
-        try (PreparedStatement select =
-                        DriverConnection.of(connection).prepareStatement(query + ReplicaCheck.ROUTED_AS_WRITE);
-                ResultSet row = select.executeQuery()) {
-            row.next();
-            return new long[] {row.getLong(1), row.getLong(2)};
-        }
+    private boolean hasCommitted(Connection driver) throws SQLException {
+        return Sql.isTrue(
+                driver, "SELECT txid_status(%s) = 'committed'".formatted(transaction) + ReplicaCheck.ROUTED_AS_WRITE);
     }
 }

@@ -51,7 +51,7 @@ class EmptyStringModeIT extends RelayFixture {
             connection.setAutoCommit(false);
 
             assertThat(counter.increment(connection)).isTrue();
-            assertThat(counter.finish(connection, 1)).isTrue();
+            assertThat(counter.finish(connection, 1, (target, returning) -> {})).isTrue();
         }
     }
 }
