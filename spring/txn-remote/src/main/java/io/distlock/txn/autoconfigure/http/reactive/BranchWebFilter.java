@@ -60,6 +60,12 @@ record BranchWebFilter(
         return limits.order();
     }
 
+    /** Spring calls this for each request, to name a checkpoint. A record's own text would describe all thread pools. */
+    @Override
+    public String toString() {
+        return BranchWebFilter.class.getName();
+    }
+
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
         String path = exchange.getRequest().getPath().pathWithinApplication().value();
