@@ -13,6 +13,7 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
 import org.jboss.shrinkwrap.resolver.api.maven.Maven;
 
 /**
- * Requests without a transaction to a WebFlux service that accepts calls. Each contender has its own JVM, because Reactor's hook is global.
+ * Requests without a transaction to a WebFlux service that accepts calls. Reactor's hook is global, so it needs its own JVM. The
+ * other two contenders share one, because two JVMs differ by more than the cost that is measured.
  *
  * @param release the root directory of a compiled release, which replaces the application without distlock as the measure
  */
@@ -34,39 +36,40 @@ public record PlainRequests(Optional<Path> release) implements Subject {
     @Override
     public void compare(Comparison comparison) throws Exception {
         JavaCommand java = java();
-        Map<String, WorkerProcess> servers = new LinkedHashMap<>();
+        List<WorkerProcess> processes = new ArrayList<>();
         try {
-            release.ifPresentOrElse(
-                    build -> servers.put("release", launch("release", ReleasedBuild.withModulesOf(build, java))),
-                    () -> servers.put("without distlock", launch("plain", java, "--distlock.txn.enabled=false")));
-            servers.put(
-                    "distlock without the hook",
-                    launch(
-                            "limited",
-                            java,
-                            "--spring.reactor.context-propagation=limited",
-                            "--distlock.diagnostics.ignore=calls.reactor-context"));
-            servers.put(Comparison.DISTLOCK, launch("auto", java));
+            WorkerProcess limited = launch(
+                    "limited",
+                    java,
+                    "--spring.reactor.context-propagation=limited",
+                    "--distlock.diagnostics.ignore=calls.reactor-context");
+            processes.add(limited);
+            processes.add(launch("auto", java));
+            release.ifPresent(build -> processes.add(launch("release", ReleasedBuild.withModulesOf(build, java))));
             for (String handler : List.of("direct", "scheduled")) {
                 Map<String, Measurement> contenders = new LinkedHashMap<>();
-                for (Map.Entry<String, WorkerProcess> server : servers.entrySet()) {
-                    contenders.put(server.getKey(), load(server.getValue(), handler));
+                if (release.isPresent()) {
+                    contenders.put("release", load(processes.get(2), "own", handler));
+                } else {
+                    contenders.put("without distlock", load(limited, "plain", handler));
                 }
+                contenders.put("distlock without the hook", load(limited, "own", handler));
+                contenders.put(Comparison.DISTLOCK, load(processes.get(1), "own", handler));
                 for (Measurement load : contenders.values()) {
                     var unused = load.take(comparison.warmUp());
                 }
                 comparison
-                        .inTurnsOf(Duration.ofMillis(200))
+                        .inTurnsOf(Duration.ofMillis(50))
                         .withWarmUp(Duration.ZERO)
                         .run(handler + " result", "requests/s", contenders);
             }
         } finally {
-            servers.values().forEach(WorkerProcess::close);
+            processes.forEach(WorkerProcess::close);
         }
     }
 
-    private static Measurement load(WorkerProcess server, String handler) throws Exception {
-        long port = server.await("started", "server").number("port");
+    private static Measurement load(WorkerProcess server, String application, String handler) throws Exception {
+        long port = server.await("started", application).number("port");
         URL url = URI.create("http://127.0.0.1:" + port + "/" + handler).toURL();
         return new Throughput(1, THREADS, (client, thread) -> {
             try (InputStream body = url.openStream()) {

@@ -3,6 +3,8 @@ package io.distlock.benchmarks.reactive;
 import io.distlock.devservers.WorkerEvent;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -11,17 +13,26 @@ import org.springframework.web.bind.annotation.RestController;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** A WebFlux application whose handlers do no work. It runs until its input ends. */
+/** A WebFlux application whose handlers do no work, and a copy without distlock. Both run until the input ends. */
 @EnableAutoConfiguration
 @RestController
 public class PlainRequestsMain {
 
     public static void main(String... arguments) throws IOException {
-        try (ConfigurableApplicationContext context = SpringApplication.run(PlainRequestsMain.class, arguments)) {
-            String port = context.getEnvironment().getRequiredProperty("local.server.port");
-            WorkerEvent.tell(System.out, "started", "id", "server", "port", port);
+        try (ConfigurableApplicationContext own = start("own", List.of(arguments));
+                ConfigurableApplicationContext plain =
+                        start("plain", List.of(arguments), "--distlock.txn.enabled=false")) {
             System.in.transferTo(OutputStream.nullOutputStream());
         }
+    }
+
+    private static ConfigurableApplicationContext start(String id, List<String> common, String... own) {
+        ConfigurableApplicationContext context = SpringApplication.run(
+                PlainRequestsMain.class,
+                Stream.concat(common.stream(), Stream.of(own)).toArray(String[]::new));
+        String port = context.getEnvironment().getRequiredProperty("local.server.port");
+        WorkerEvent.tell(System.out, "started", "id", id, "port", port);
+        return context;
     }
 
     @GetMapping("/direct")
