@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
@@ -22,6 +23,13 @@ public record RunningTry(Transaction transaction) implements TransactionSynchron
 
     /** Returns the distributed transaction, if the current local transaction is that of a try, and has not rolled back. */
     public static Optional<Transaction> current() {
+        return open().or(() -> Optional.ofNullable(COMMITTED.get())
+                .filter(Committed::isInnermost)
+                .map(Committed::transaction));
+    }
+
+    /** As {@link #current}, but empty in the {@code afterCompletion} callbacks of a try, which can no longer roll back. */
+    public static Optional<Transaction> open() {
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
                 if (known instanceof RunningTry marker) {
@@ -29,9 +37,7 @@ public record RunningTry(Transaction transaction) implements TransactionSynchron
                 }
             }
         }
-        return Optional.ofNullable(COMMITTED.get())
-                .filter(committed -> committed.equals(Committed.onThisThread(committed.transaction())))
-                .map(Committed::transaction);
+        return Optional.empty();
     }
 
     /** Encloses the callbacks that the application has registered. */
@@ -52,15 +58,34 @@ public record RunningTry(Transaction transaction) implements TransactionSynchron
     }
 
     /** A transaction that a callback begins has other connections or, with JTA, another binding. */
-    private record Committed(Transaction transaction, Optional<ThreadTransaction> bound, Set<Object> connections) {
+    private record Committed(
+            Transaction transaction, Optional<ThreadTransaction> bound, Set<ConnectionHolder> connections) {
 
         static Committed onThisThread(Transaction transaction) {
-            return new Committed(
-                    transaction,
-                    ThreadTransaction.current(),
-                    TransactionSynchronizationManager.getResourceMap().values().stream()
-                            .filter(ConnectionHolder.class::isInstance)
-                            .collect(Collectors.toSet()));
+            return new Committed(transaction, ThreadTransaction.current(), boundConnections());
+        }
+
+        boolean isInnermost() {
+            Set<ConnectionHolder> now = boundConnections();
+            return bound.equals(ThreadTransaction.current())
+                    && now.containsAll(connections)
+                    && now.stream().allMatch(holder -> connections.contains(holder) || !isInTransaction(holder));
+        }
+
+        private static Set<ConnectionHolder> boundConnections() {
+            return TransactionSynchronizationManager.getResourceMap().values().stream()
+                    .filter(ConnectionHolder.class::isInstance)
+                    .map(ConnectionHolder.class::cast)
+                    .collect(Collectors.toSet());
+        }
+
+        private static boolean isInTransaction(ConnectionHolder holder) {
+            try {
+                return holder.getConnectionHandle() != null
+                        && !holder.getConnection().getAutoCommit();
+            } catch (SQLException closed) {
+                return false;
+            }
         }
     }
 

@@ -46,7 +46,7 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         Function<String, StoredMessage> stored = id -> serializer.serialize(message, id);
         Optional<Transaction> ofTry = RunningTry.current();
         if (ofTry.isPresent()) {
-            String id = add(ofTry.get(), stored, true);
+            String id = add(ofTry.get(), stored, RunningTry.open().isPresent());
             // A try releases its row locks before the vote.
             MessageBranch branch = participant.branchOf(ofTry.get());
             if (isOrdered && !hooks.beforeInnermostCommit(branch, branch::write)) {

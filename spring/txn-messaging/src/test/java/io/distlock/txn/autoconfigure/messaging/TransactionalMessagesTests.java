@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowingConsumer;
@@ -153,6 +154,32 @@ class TransactionalMessagesTests {
                     }));
 
             app.assertDeliveredInAnyOrder("try-late-a", "callback", "confirm-late-a", "cancel-late-b");
+        });
+    }
+
+    @Test
+    void messageOfAJoiningHelperInATrysCallbackFollowsTheDistributedTransaction() {
+        run(runner(mode.withoutJta()), app -> {
+            JdbcTemplate other = new JdbcTemplate(new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID()));
+            Consumer<String> reserve = name -> {
+                app.steps()
+                        .afterEachTry(() -> app.local(Propagation.REQUIRED, () -> {
+                            app.send("first-" + name);
+                            other.execute("SELECT 1");
+                            app.send("second-" + name);
+                        }));
+                app.steps().reserve(name);
+            };
+
+            app.distributed(() -> reserve.accept("late-a"));
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> app.distributed(() -> {
+                        reserve.accept("late-b");
+                        app.sendAndFail("outer");
+                    }));
+
+            app.assertDeliveredInAnyOrder(
+                    "try-late-a", "first-late-a", "second-late-a", "confirm-late-a", "cancel-late-b");
         });
     }
 
