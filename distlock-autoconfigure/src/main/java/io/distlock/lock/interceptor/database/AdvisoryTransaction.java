@@ -108,6 +108,8 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
             }
         }
         Set<Acquisition> ofBranch = missing.size() < NOTED_LOCKS_MIN ? new HashSet<>() : heldByBranch();
+        // An independent transaction passes only if it finds the one that has taken the lock.
+        missing.stream().filter(each -> each.advisoryLocks().isEmpty()).forEach(ofBranch::remove);
         missing.stream().filter(ofBranch::contains).forEach(held::add);
         missing.removeIf(ofBranch::contains);
         boolean isFirst = false;

@@ -200,6 +200,11 @@ final class LockingService {
             work.run();
         }
 
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void requiresNew(Runnable work) {
+            work.run();
+        }
+
         @Transactional(propagation = Propagation.NOT_SUPPORTED)
         public void withoutTransaction(Runnable work) {
             work.run();

@@ -41,6 +41,7 @@ import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfigur
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -140,6 +141,29 @@ class LocksInDistributedWorkIT {
             joined.methods.transactional(() ->
                     assertThat(catchThrowable(() -> elsewhere(sale)) != null).isEqualTo(DatabaseServer.isPostgres()));
         });
+    }
+
+    /** The branch keeps the advisory locks of the first local transaction, which Spring reports as rolled back. */
+    @Test
+    void independentTransactionPassesTheAdvisoryLocksOfItsOwnBranch() {
+        int before = joined.sales();
+
+        joined.methods.distributed(() -> {
+            for (int key = 0; key < 10; key++) {
+                joined.locks.run(LockRequest.of("price", key), () -> {});
+            }
+            assertThatThrownBy(() -> joined.methods.transactional(() -> {
+                        joined.sell();
+                        joined.jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+                            connection.commit();
+                            throw new IllegalStateException("late");
+                        });
+                    }))
+                    .hasMessage("late");
+            joined.methods.transactional(() -> joined.methods.requiresNew(joined::sell));
+        });
+
+        assertThat(joined.sales()).isEqualTo(before + 2);
     }
 
     @Test
