@@ -13,6 +13,7 @@ import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.LockProblem;
+import io.distlock.jdbc.Sql;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockManager;
@@ -542,7 +543,10 @@ class LocksInDatabaseIT {
             @Override
             public Connection getConnection() throws SQLException {
                 Connection connection = super.getConnection();
-                if (condition.getAsBoolean()) {
+                if (condition.getAsBoolean() && DatabaseServer.isPostgres()) {
+                    connection.setAutoCommit(false); // a setting of the session would reach other clients of a pooler
+                    Sql.execute(connection, "SET LOCAL search_path = other");
+                } else if (condition.getAsBoolean()) {
                     connection.setSchema("other"); // each driver ignores one of the two
                     connection.setCatalog("other");
                 }
