@@ -55,7 +55,7 @@ public final class LocalMessages {
         String last = unguarded.peekLast();
         unguarded.clear();
         Optional<SendCounter> next = counterOn(connection);
-        if (last != null && next.isPresent() && next.get().increment(connection)) {
+        if (last != null && next.isPresent() && next.get().increment(connection, counted.size())) {
             counter = next;
             counted.add(last);
         }
@@ -83,8 +83,8 @@ public final class LocalMessages {
             insert.run(connection, Optional.empty());
         } else if (!counter.get().finish(connection, counted.size(), insert)) {
             throw new SQLException(
-                    "the database has rolled back the work that sent it, after a deadlock that the application ignored, or through a rollback"
-                            + " directly on the connection. Let such an exception end the transaction, and set savepoints through Spring",
+                    "the database has rolled back the work that sent it, after a deadlock that the application ignored or a rollback directly"
+                            + " on the connection, or RESET ALL has removed its record. Let such an exception end the transaction, and set savepoints through Spring",
                     "40000");
         }
         counter = Optional.empty();

@@ -31,7 +31,7 @@ final class RowCounter implements SendCounter {
     }
 
     @Override
-    public boolean increment(Connection connection) throws SQLException {
+    public boolean increment(Connection connection, int expected) throws SQLException {
         String now = SqlDialect.of(connection).now();
         try {
             statements.update(
@@ -50,7 +50,7 @@ final class RowCounter implements SendCounter {
     @Override
     public boolean finish(Connection connection, int expected, Insert insert) throws SQLException {
         if (expected == 0) {
-            var unused = increment(connection); // deleting a missing row would lock a gap
+            var unused = increment(connection, 0); // deleting a missing row would lock a gap
         }
         String delete = "DELETE FROM %s WHERE id = %s AND attempts >= %s".formatted(table, id, expected);
         if (statements.update(connection, delete) == 0) {

@@ -17,8 +17,12 @@ sealed interface SendCounter permits SettingCounter, RowCounter {
         void run(Connection connection, Optional<MessageTable.Returning> returning) throws SQLException;
     }
 
-    /** Adds one; false if the connection accepts no statement now. */
-    boolean increment(Connection connection) throws SQLException;
+    /**
+     * Adds one; false if the connection accepts no statement now.
+     *
+     * @param expected how many earlier increments should remain
+     */
+    boolean increment(Connection connection, int expected) throws SQLException;
 
     /**
      * Inserts the messages, and removes the counter. Requires an earlier increment.

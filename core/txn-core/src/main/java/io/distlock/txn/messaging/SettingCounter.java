@@ -26,12 +26,12 @@ final class SettingCounter implements SendCounter {
     private int committed;
 
     @Override
-    public boolean increment(Connection connection) throws SQLException {
+    public boolean increment(Connection connection, int expected) throws SQLException {
         Connection driver = DriverConnection.of(connection);
         try (PreparedStatement select = driver.prepareStatement(INCREMENT + ReplicaCheck.ROUTED_AS_WRITE);
                 ResultSet row = select.executeQuery()) {
             row.next();
-            update(driver, row);
+            update(driver, row, expected);
         }
         return true;
     }
@@ -41,7 +41,8 @@ final class SettingCounter implements SendCounter {
         Connection driver = DriverConnection.of(connection);
         insert.run(
                 driver,
-                Optional.of(new MessageTable.Returning("txid_current(), " + COUNT, row -> update(driver, row))));
+                Optional.of(
+                        new MessageTable.Returning("txid_current(), " + COUNT, row -> update(driver, row, expected))));
         return committed + count >= expected;
     }
 
@@ -50,9 +51,9 @@ final class SettingCounter implements SendCounter {
         return false;
     }
 
-    private void update(Connection driver, ResultSet row) throws SQLException {
+    private void update(Connection driver, ResultSet row, int expected) throws SQLException {
         if (count > 0 && row.getLong(1) != transaction && hasCommitted(driver)) {
-            committed += count;
+            committed = Math.min(committed + count, expected); // a savepoint may have undone some
         }
         transaction = row.getLong(1);
         count = row.getInt(2);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -32,7 +33,8 @@ public final class StatementText {
     private static final Pattern DROPPED_AT_COMMIT = Pattern.compile("\\bon\\s++commit\\s++drop\\b");
     private static final Pattern IF_NOT_EXISTS = Pattern.compile("\\bif\\s++not\\s++exists\\b");
     private static final Pattern SAVEPOINT = Pattern.compile(
-            "(?:^|;)\\s*+(?:savepoint|(rollback)(?:\\s++(?:work|transaction))?\\s++to(?:\\s++savepoint)?)\\s++[\"`]?([\\w$]++)[\"`]?\\s*+(?=;|\\z)");
+            "(?:^|;)\\s*+(?:savepoint|(rollback|release)(?:\\s++(?:work|transaction))?(?:\\s++to)?(?:\\s++savepoint)?)\\s++"
+                    + "([\\w$\\P{ASCII}]++|\"[^\"]++\"|`[^`]++`)\\s*+(?=;|\\z)");
     private static final String OWN_TABLES = "distlock_";
 
     private final SqlEffect effect;
@@ -42,11 +44,26 @@ public final class StatementText {
     private final Map<Function<StatementText, ?>, Object> facts = new ConcurrentHashMap<>();
 
     /**
-     * Sets a savepoint, or rolls back to one.
+     * A statement about a savepoint.
      *
-     * @param name in lower case
+     * @param name in lower case, without quotes
      */
-    public record SavepointCommand(String name, boolean isRollback) {}
+    public record SavepointCommand(Kind kind, String name) {
+
+        public enum Kind {
+            SAVEPOINT,
+            ROLLBACK,
+            RELEASE
+        }
+
+        private static SavepointCommand of(MatchResult match) {
+            return new SavepointCommand(
+                    match.group(1) == null
+                            ? Kind.SAVEPOINT
+                            : Kind.valueOf(match.group(1).toUpperCase(Locale.ROOT)),
+                    match.group(2).replaceAll("[\"`]", ""));
+        }
+    }
 
     /** @param sql for a batch, its statements separated by semicolons */
     public StatementText(SqlEffect effect, String sql) {
@@ -171,14 +188,14 @@ public final class StatementText {
         return effect == SqlEffect.UNKNOWN ? !QUERY.matcher(code()).matches() : code().contains("rollback");
     }
 
-    /** Omits those with unusual names, and those that a procedure runs. */
+    /** Omits those that a procedure runs. */
     public List<SavepointCommand> savepointCommands() {
         return effect == SqlEffect.READ
                 ? List.of()
                 : once(text -> SAVEPOINT
                         .matcher(text.code())
                         .results()
-                        .map(command -> new SavepointCommand(command.group(2), command.group(1) != null))
+                        .map(SavepointCommand::of)
                         .toList());
     }
 

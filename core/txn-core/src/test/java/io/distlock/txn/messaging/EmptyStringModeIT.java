@@ -50,7 +50,7 @@ class EmptyStringModeIT extends RelayFixture {
                     table.counter(connection, "distlock_txn_message", branch).orElseThrow();
             connection.setAutoCommit(false);
 
-            assertThat(counter.increment(connection)).isTrue();
+            assertThat(counter.increment(connection, 0)).isTrue();
             assertThat(counter.finish(connection, 1, (target, returning) -> {})).isTrue();
         }
     }

@@ -71,6 +71,9 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
     /** A joined local transaction keeps its statements, even while another manager runs an independent one. */
     private boolean isInJoinedTransaction;
 
+    /** Spring's transaction at the handle's last commit or rollback. It continues if the application made that call. */
+    private @Nullable Object endedIn;
+
     private @Nullable BorrowedConnection own;
     private @Nullable BorrowedConnection configured;
     private boolean hasOwnTransaction;
@@ -104,7 +107,7 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
     }
 
     void onRollback(Runnable action) {
-        if (isInJoinedTransaction) {
+        if (isOfLocalTransaction()) {
             onRollback.add(action);
         }
     }
@@ -230,7 +233,7 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
             observer.beforeStatement(execution);
         }
         Object result = call.run();
-        if (isInJoinedTransaction) {
+        if (isOfLocalTransaction()) {
             onRollback.executed(text);
         }
         work.observers().forEach(observer -> observer.afterStatement(execution));
@@ -545,6 +548,7 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         onRollback.ended(commit);
         JoinedBranch.LocalTransaction ending = local;
         local = null;
+        endedIn = isOfLocalTransaction() ? work.context().innermostTransaction() : null;
         isInJoinedTransaction = false;
 
         try {
@@ -556,6 +560,11 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         } finally {
             endOwn(commit);
         }
+    }
+
+    private boolean isOfLocalTransaction() {
+        return isInJoinedTransaction
+                || (endedIn != null && endedIn.equals(work.context().innermostTransaction()));
     }
 
     private void endOwn(boolean commit) throws SQLException {

@@ -44,6 +44,11 @@ public final class JoinedWork {
         /** Whether a transaction manager is beginning a local transaction that joins. */
         boolean isBeginningJoined();
 
+        /** Identifies the innermost transaction of the thread if it is a joined local one, and is null otherwise. */
+        default @Nullable Object innermostTransaction() {
+            return null;
+        }
+
         /** Whether frameworks see a transaction now, although no local one is open, and therefore leave the commit to it. */
         boolean leavesCommitsToTransaction();
 

@@ -2,7 +2,6 @@ package io.distlock.txn.xa.joined;
 
 import io.distlock.txn.sql.StatementText;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +19,10 @@ final class RollbackActions {
     /** How many actions precede each savepoint. */
     private final Map<Object, Integer> savepoints = new WeakHashMap<>(2);
 
-    private final Map<String, Integer> names = new HashMap<>();
+    /** In their order, because PostgreSQL's names can repeat. */
+    private final List<Named> named = new ArrayList<>();
+
+    private record Named(String name, int position) {}
 
     void add(Runnable action) {
         actions.add(action);
@@ -29,7 +31,7 @@ final class RollbackActions {
     void savepointSet(Object savepoint, @Nullable String name) {
         savepoints.put(savepoint, actions.size());
         if (name != null) {
-            names.put(name.toLowerCase(Locale.ROOT), actions.size());
+            named.add(new Named(name.toLowerCase(Locale.ROOT), actions.size()));
         }
     }
 
@@ -39,10 +41,10 @@ final class RollbackActions {
 
     void executed(StatementText text) {
         for (StatementText.SavepointCommand command : text.savepointCommands()) {
-            if (command.isRollback()) {
-                runFrom(names.get(command.name()));
+            if (command.kind() == StatementText.SavepointCommand.Kind.SAVEPOINT) {
+                named.add(new Named(command.name(), actions.size()));
             } else {
-                names.put(command.name(), actions.size());
+                endNamed(command.name(), command.kind() == StatementText.SavepointCommand.Kind.ROLLBACK);
             }
         }
     }
@@ -51,7 +53,18 @@ final class RollbackActions {
         runFrom(hasCommitted ? actions.size() : 0);
         actions.clear();
         savepoints.clear();
-        names.clear();
+        named.clear();
+    }
+
+    /** Both remove the later savepoints, and only a rollback keeps its own. */
+    private void endNamed(String name, boolean isRollback) {
+        for (int i = named.size() - 1; i >= 0; i--) {
+            if (named.get(i).name().equals(name)) {
+                runFrom(isRollback ? named.get(i).position() : actions.size());
+                named.subList(isRollback ? i + 1 : i, named.size()).clear();
+                return;
+            }
+        }
     }
 
     /** @param first null for a savepoint that was not seen */

@@ -38,6 +38,14 @@ final class CommitHooks implements BeanPostProcessor {
     @SuppressWarnings("ThreadLocalUsage") // each application context has its own managers
     private final ThreadLocal<@Nullable Deque<Running>> running = new ThreadLocal<>();
 
+    /** An action that also follows the nested transactions of its connection. A synchronization would get those of any manager. */
+    interface NestedListener {
+
+        void nestedBegun(TransactionExecution nested);
+
+        void nestedRollingBack(TransactionExecution nested);
+    }
+
     /** As a synchronization, it precedes the application's callbacks, which Spring calls before it notifies a listener. */
     private static final class Running implements TransactionSynchronization {
 
@@ -52,6 +60,7 @@ final class CommitHooks implements BeanPostProcessor {
         private boolean needsFlush;
         private boolean isCommitting;
         private boolean hasEnded;
+        private boolean isRollingBackNested;
 
         Running(DefaultTransactionStatus status) {
             this.status = status;
@@ -64,6 +73,12 @@ final class CommitHooks implements BeanPostProcessor {
                 needsFlush = needsFlush || afterFlush;
             }
             return !isCommitting;
+        }
+
+        Stream<NestedListener> nestedListeners() {
+            return actions.values().stream()
+                    .filter(NestedListener.class::isInstance)
+                    .map(NestedListener.class::cast);
         }
 
         void runActions() {
@@ -149,6 +164,11 @@ final class CommitHooks implements BeanPostProcessor {
         return false;
     }
 
+    /** Whether the current rollback to a savepoint has been reported to the {@link NestedListener}s of its connection. */
+    boolean isRollingBackNested() {
+        return transactions().stream().anyMatch(transaction -> transaction.isRollingBackNested);
+    }
+
     /** Returns what is registered for the transaction of a connection. */
     Collection<Runnable> actionsOf(ConnectionHolder holder) {
         Running transaction = of(holder);
@@ -232,6 +252,7 @@ final class CommitHooks implements BeanPostProcessor {
             Running outer = failure == null ? enclosing(execution) : null;
             if (outer != null) {
                 outer.nested.add(execution);
+                outer.nestedListeners().forEach(listener -> listener.nestedBegun(execution));
             }
         }
 
@@ -249,6 +270,11 @@ final class CommitHooks implements BeanPostProcessor {
             for (Running transaction : transactions()) {
                 transaction.hasEnded |= execution.equals(transaction.status);
             }
+            Running outer = enclosing(execution);
+            if (outer != null) {
+                outer.isRollingBackNested = true;
+                outer.nestedListeners().forEach(listener -> listener.nestedRollingBack(execution));
+            }
         }
 
         @Override
@@ -263,6 +289,9 @@ final class CommitHooks implements BeanPostProcessor {
 
         private void ended(TransactionExecution execution, boolean hasCommitted) {
             Running outer = enclosing(execution);
+            if (outer != null) {
+                outer.isRollingBackNested = false;
+            }
             if (outer != null && outer.nested.remove(execution) && outer.nested.isEmpty()) {
                 Runnable action = outer.afterNested;
                 outer.afterNested = null;

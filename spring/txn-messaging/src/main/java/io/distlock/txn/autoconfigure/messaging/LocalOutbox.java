@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -165,7 +166,7 @@ final class LocalOutbox {
     }
 
     private Completion begin(ConnectionHolder holder, LocalMessages messages) {
-        Completion completion = new Completion(messages, holder, MessageWithdrawal.begin(messages, messages::withdraw));
+        Completion completion = new Completion(messages, holder);
         // A suspended transaction cannot report its savepoints, so only a message that is written at once follows them.
         completion.awaitsWrite =
                 !hooks.isSuspended(holder) && hooks.beforeCommit(holder, completion, outbox.isOrdered());
@@ -188,7 +189,7 @@ final class LocalOutbox {
     }
 
     /** Completes the rows before the commit, and starts the delivery after it. Confined to the thread of its transaction. */
-    private final class Completion implements TransactionSynchronization, Runnable {
+    private final class Completion implements TransactionSynchronization, CommitHooks.NestedListener, Runnable {
 
         private final LocalMessages messages;
         private final ConnectionHolder holder;
@@ -198,10 +199,10 @@ final class LocalOutbox {
         /** Otherwise each message is written at once, because a JPA callback can send one during the commit. */
         private boolean awaitsWrite;
 
-        Completion(LocalMessages messages, ConnectionHolder holder, MessageWithdrawal withdrawal) {
+        Completion(LocalMessages messages, ConnectionHolder holder) {
             this.messages = messages;
             this.holder = holder;
-            this.withdrawal = withdrawal;
+            this.withdrawal = new MessageWithdrawal(messages, messages::withdraw);
         }
 
         String add(Function<String, StoredMessage> serializer) throws SQLException {
@@ -241,6 +242,28 @@ final class LocalOutbox {
                 messages.write(holder.getConnection());
             } catch (SQLException e) {
                 throw notStored(e);
+            }
+        }
+
+        @Override
+        public void nestedBegun(TransactionExecution nested) {
+            withdrawal.savepoint(nested);
+        }
+
+        @Override
+        public void nestedRollingBack(TransactionExecution nested) {
+            withdrawal.savepointRollback(nested);
+        }
+
+        @Override
+        public void savepoint(Object savepoint) {
+            withdrawal.savepoint(savepoint);
+        }
+
+        @Override
+        public void savepointRollback(Object savepoint) {
+            if (!hooks.isRollingBackNested()) {
+                withdrawal.savepointRollback(savepoint);
             }
         }
 

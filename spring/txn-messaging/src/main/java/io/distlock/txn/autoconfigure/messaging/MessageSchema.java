@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.jdbc.DriverConnection;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.UnsupportedDatabaseException;
 import io.distlock.txn.autoconfigure.MissingTables;
@@ -31,7 +32,8 @@ final class MessageSchema {
         try (Connection connection = dataSource.getConnection()) {
             script = SCRIPT.formatted(SqlDialect.of(connection).platform());
             if (creates) {
-                TableSetup.run(SCRIPT, connection);
+                // Druid's wall filter cannot parse an identity column.
+                TableSetup.run(SCRIPT, DriverConnection.of(connection));
             }
         } catch (UnsupportedDatabaseException e) {
             throw new TransactionConfigurationException(PROBLEM + ": " + e.getMessage(), "Use one of these databases.");

@@ -22,7 +22,7 @@ final class MessageWithdrawal implements TransactionSynchronization {
 
     private boolean hasEnded;
 
-    private MessageWithdrawal(Object owner, Consumer<String> withdraw) {
+    MessageWithdrawal(Object owner, Consumer<String> withdraw) {
         this.owner = owner;
         this.withdraw = withdraw;
     }
@@ -38,14 +38,9 @@ final class MessageWithdrawal implements TransactionSynchronization {
                 return withdrawal.addUndoable(id);
             }
         }
-        return begin(owner, withdraw).addUndoable(id);
-    }
-
-    /** Registers an instance in the current synchronization scope. It also accepts messages while that scope is suspended. */
-    static MessageWithdrawal begin(Object owner, Consumer<String> withdraw) {
         MessageWithdrawal withdrawal = new MessageWithdrawal(owner, withdraw);
         TransactionSynchronizationManager.registerSynchronization(withdrawal);
-        return withdrawal;
+        return withdrawal.addUndoable(id);
     }
 
     void add(String id) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import com.alibaba.druid.pool.DruidDataSource;
 import io.distlock.concurrent.Waits;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.SqlRecords;
@@ -32,6 +33,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.List;
 import java.util.Map;
@@ -252,6 +254,7 @@ class OrderedMessagesIT {
                 local(context, () -> {
                     send(context, "earlier");
                     rollback.undo(context, () -> send(context, "undone"));
+                    rollback.undo(context, () -> send(context, "undone"));
                     send(context, "later");
                 });
             });
@@ -295,6 +298,50 @@ class OrderedMessagesIT {
         });
     }
 
+    /** On MySQL, a savepoint replaces an earlier one of its name. */
+    @Test
+    void joinedConnectionFollowsQuotedAndRepeatedSavepointNames() {
+        instance(database()).withPropertyValues("distlock.txn.services=orders").run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            String name = DatabaseServer.isPostgres() ? "\"Line 1\"" : "`Line 1`";
+            String inner = DatabaseServer.isPostgres() ? name : "part";
+
+            distributed(
+                    context,
+                    () -> local(context, () -> {
+                        send(context, "first");
+                        jdbc.execute("SAVEPOINT " + name);
+                        send(context, "undone");
+                        jdbc.execute("SAVEPOINT " + inner);
+                        jdbc.execute("RELEASE SAVEPOINT " + inner);
+                        jdbc.execute("ROLLBACK TO " + name);
+                        send(context, "second");
+                    }));
+
+            assertDelivered("first", "second");
+        });
+    }
+
+    @Test
+    void messageThatSpringWithdrewBeforeADirectCommitHidesNoLaterRollback() {
+        instance(database()).run(context -> {
+            TransactionTemplate nested = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+
+            assertThatExceptionOfType(RuntimeException.class)
+                    .isThrownBy(() -> local(context, () -> {
+                        send(context, "first");
+                        nested.executeWithoutResult(status -> {
+                            send(context, "withdrawn");
+                            status.setRollbackOnly();
+                        });
+                        context.getBean(JdbcTemplate.class).execute("COMMIT");
+                        DirectRollback.WHOLE.undo(context, () -> send(context, "undone"));
+                    }))
+                    .withMessageContaining("set savepoints through Spring");
+        });
+    }
+
     /** Only PostgreSQL rejects statements after a failed one. */
     @Test
     void messageIsDeliveredOnlyIfItsSendSucceeds() {
@@ -314,6 +361,26 @@ class OrderedMessagesIT {
             });
 
             assertDelivered("later");
+        });
+    }
+
+    @Test
+    void tablesAreCreatedAndWrittenBehindDruidsWallFilter() throws SQLException {
+        DruidDataSource pool = new DruidDataSource();
+        ServiceDatabase database = database();
+        pool.setUrl(database.url());
+        if (DatabaseServer.isPostgres()) {
+            pool.setUsername("postgres");
+        }
+        pool.setFilters("wall");
+
+        instance(database).withBean(DataSource.class, () -> pool).run(context -> {
+            local(context, () -> {
+                send(context, "first");
+                send(context, "second");
+            });
+
+            assertDelivered("first", "second");
         });
     }
 

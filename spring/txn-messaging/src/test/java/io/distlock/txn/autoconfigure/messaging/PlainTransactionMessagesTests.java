@@ -168,6 +168,30 @@ class PlainTransactionMessagesTests {
         });
     }
 
+    @Test
+    void messageFollowsOnlyTheNestedTransactionsOfItsOwnDatabase() {
+        runner(true).run(context -> {
+            TransactionTemplate own = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            TransactionTemplate other = transactions(context, "jdbc:h2:mem:" + UUID.randomUUID());
+            own.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+            other.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+
+            commit(
+                    other,
+                    () -> commit(own, () -> {
+                        send(context, "a");
+                        rollBack(other, () -> send(context, "b"));
+                    }));
+            assertDelivered(context, List.of("a", "b"));
+            commit(own, () -> {
+                send(context, "c");
+                commit(other, () -> rollBack(own, () -> send(context, "undone")));
+            });
+
+            assertDelivered(context, List.of("a", "b", "c"));
+        });
+    }
+
     private void assertDelivered(ApplicationContext context, List<String> topics) {
         JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
         await().atMost(TestTimeout.LIMIT).until(() -> jdbc.queryForList("SELECT 1 FROM distlock_txn_message")
