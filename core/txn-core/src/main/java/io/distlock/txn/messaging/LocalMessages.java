@@ -84,7 +84,8 @@ public final class LocalMessages {
         } else if (!counter.get().finish(connection, counted.size(), insert)) {
             throw new SQLException(
                     "the database has rolled back the work that sent it, after a deadlock that the application ignored or a rollback directly"
-                            + " on the connection, or RESET ALL has removed its record. Let such an exception end the transaction, and set savepoints through Spring",
+                            + " on the connection, or RESET ALL has removed its record. Let such an exception end the transaction, and set savepoints through Spring,"
+                            + " with propagation NESTED if several databases have a transaction",
                     "40000");
         }
         counter = Optional.empty();

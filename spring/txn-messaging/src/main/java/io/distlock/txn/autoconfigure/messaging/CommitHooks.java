@@ -164,6 +164,12 @@ final class CommitHooks implements BeanPostProcessor {
         return false;
     }
 
+    /** Whether the innermost observed transaction has an open nested one. */
+    boolean isInNested() {
+        List<Running> transactions = transactions();
+        return !transactions.isEmpty() && !transactions.get(0).nested.isEmpty();
+    }
+
     /** Whether the current rollback to a savepoint has been reported to the {@link NestedListener}s of its connection. */
     boolean isRollingBackNested() {
         return transactions().stream().anyMatch(transaction -> transaction.isRollingBackNested);

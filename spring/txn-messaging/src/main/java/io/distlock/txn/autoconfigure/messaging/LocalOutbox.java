@@ -260,9 +260,10 @@ final class LocalOutbox {
             withdrawal.savepoint(savepoint);
         }
 
+        /** Spring does not name the connection. If that is ambiguous, the message stays, and its guard detects a rollback. */
         @Override
         public void savepointRollback(Object savepoint) {
-            if (!hooks.isRollingBackNested()) {
+            if (!hooks.isRollingBackNested() && !hasOtherTransaction()) {
                 withdrawal.savepointRollback(savepoint);
             }
         }
@@ -287,6 +288,20 @@ final class LocalOutbox {
                 commitLateMessages();
             }
             messages.committed();
+        }
+
+        private boolean hasOtherTransaction() {
+            try {
+                for (Object resource :
+                        TransactionSynchronizationManager.getResourceMap().values()) {
+                    if (resource instanceof ConnectionHolder other && !other.equals(holder) && isInTransaction(other)) {
+                        return true;
+                    }
+                }
+                return false;
+            } catch (SQLException unknown) {
+                return true;
+            }
         }
 
         /** Under a manager that is not observed, an {@code afterCommit} callback has sent a message, which the pool would roll back. */

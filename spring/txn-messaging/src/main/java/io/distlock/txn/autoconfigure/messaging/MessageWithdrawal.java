@@ -21,6 +21,7 @@ final class MessageWithdrawal implements TransactionSynchronization {
     private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>(1);
 
     private boolean hasEnded;
+    private boolean outlastsScope;
 
     MessageWithdrawal(Object owner, Consumer<String> withdraw) {
         this.owner = owner;
@@ -30,15 +31,17 @@ final class MessageWithdrawal implements TransactionSynchronization {
     /**
      * Ties a message to the current synchronization scope, which gets one instance for all messages of an owner.
      *
+     * @param outlastsScope whether the scope joins a transaction that has committed, for which Spring reports an unknown outcome
      * @return withdraws this message and later ones, unless the scope has ended; idempotent
      */
-    static Runnable register(Object owner, Consumer<String> withdraw, String id) {
+    static Runnable register(Object owner, Consumer<String> withdraw, String id, boolean outlastsScope) {
         for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
             if (known instanceof MessageWithdrawal withdrawal && withdrawal.owner.equals(owner)) {
                 return withdrawal.addUndoable(id);
             }
         }
         MessageWithdrawal withdrawal = new MessageWithdrawal(owner, withdraw);
+        withdrawal.outlastsScope = outlastsScope;
         TransactionSynchronizationManager.registerSynchronization(withdrawal);
         return withdrawal.addUndoable(id);
     }
@@ -64,7 +67,7 @@ final class MessageWithdrawal implements TransactionSynchronization {
 
     @Override
     public void afterCompletion(int status) {
-        if (status != STATUS_COMMITTED) {
+        if (status != STATUS_COMMITTED && !outlastsScope) {
             withdrawFrom(0);
         }
     }

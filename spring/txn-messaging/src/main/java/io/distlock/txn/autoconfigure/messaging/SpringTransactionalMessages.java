@@ -46,7 +46,11 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         Function<String, StoredMessage> stored = id -> serializer.serialize(message, id);
         Optional<Transaction> ofTry = RunningTry.current();
         if (ofTry.isPresent()) {
-            String id = add(ofTry.get(), stored, RunningTry.open().isPresent());
+            if (!TransactionSynchronizationManager.isSynchronizationActive() && hooks.isInNested()) {
+                throw new IllegalStateException(
+                        "A NESTED transaction in the callback of a try cannot send a message. Use REQUIRES_NEW, or send in the try");
+            }
+            String id = add(ofTry.get(), stored, true);
             // A try releases its row locks before the vote.
             MessageBranch branch = participant.branchOf(ofTry.get());
             if (isOrdered && !hooks.beforeInnermostCommit(branch, branch::write)) {
@@ -100,7 +104,8 @@ final class SpringTransactionalMessages implements TransactionalMessages {
                         branch.withdraw(withdrawn);
                         counted.ifPresent(ThreadTransaction::messageWithdrawn);
                     },
-                    id);
+                    id,
+                    RunningTry.open().isEmpty() && RunningTry.current().isPresent());
             counted.ifPresent(thread -> thread.work().onLocalRollback(withdrawal));
         }
         return id;

@@ -192,6 +192,27 @@ class PlainTransactionMessagesTests {
         });
     }
 
+    @Test
+    void savepointOfATransactionStatusWithdrawsNoMessageOfAnotherDatabase() {
+        runner(true).run(context -> {
+            TransactionTemplate own = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+
+            own.executeWithoutResult(status -> {
+                Object savepoint = status.createSavepoint();
+                send(context, "undone");
+                status.rollbackToSavepoint(savepoint);
+            });
+            transactions(context, "jdbc:h2:mem:" + UUID.randomUUID())
+                    .executeWithoutResult(other -> commit(own, () -> {
+                        Object savepoint = other.createSavepoint();
+                        send(context, "a");
+                        other.rollbackToSavepoint(savepoint);
+                    }));
+
+            assertDelivered(context, List.of("a"));
+        });
+    }
+
     private void assertDelivered(ApplicationContext context, List<String> topics) {
         JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
         await().atMost(TestTimeout.LIMIT).until(() -> jdbc.queryForList("SELECT 1 FROM distlock_txn_message")

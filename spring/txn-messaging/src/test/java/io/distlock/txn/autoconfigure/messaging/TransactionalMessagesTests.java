@@ -184,6 +184,23 @@ class TransactionalMessagesTests {
     }
 
     @Test
+    void nestedRollbackInATrysCallbackLeavesNoMessage() {
+        run(runner(mode.withoutJta()), app -> {
+            Runnable nested = () -> assertThatIllegalStateException()
+                    .isThrownBy(() -> app.local(Propagation.NESTED, () -> app.sendAndFail("nested")));
+            app.steps().afterEachTry(() -> {
+                app.local(Propagation.REQUIRED, nested);
+                nested.run();
+                app.send("kept");
+            });
+
+            app.distributed(() -> app.steps().reserve("late"));
+
+            app.assertDeliveredInAnyOrder("try-late", "kept", "confirm-late");
+        });
+    }
+
+    @Test
     void onlyANewTransactionInATrysCallbackOutlastsTheRollback() {
         run(runner(mode.withoutJta()), app -> {
             app.steps().afterEachTry(() -> {
