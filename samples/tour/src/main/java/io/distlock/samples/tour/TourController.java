@@ -1,7 +1,12 @@
 package io.distlock.samples.tour;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.ProblemDetail;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -9,9 +14,11 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** The HTTP API. It needs no exception handler, because {@code application.yml} enables problem details. */
+/** The HTTP API. The exceptions of distlock need no handler, because {@code application.yml} enables problem details. */
 @RestController
 class TourController {
+
+    private static final Logger log = LoggerFactory.getLogger(TourController.class);
 
     private final CounterService counters;
     private final OrderService orders;
@@ -60,6 +67,12 @@ class TourController {
             throw rolledBack;
         }
         return new Remaining(stock.balance(order.item()), accounts.balance(order.customer()));
+    }
+
+    @ExceptionHandler
+    ProblemDetail redisFailed(DataAccessException failure) {
+        log.warn("A request has failed in Redis", failure);
+        return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "Redis is unavailable");
     }
 
     /** Explains a veto that a retry would meet again. */

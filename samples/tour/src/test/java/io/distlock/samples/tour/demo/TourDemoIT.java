@@ -66,6 +66,17 @@ class TourDemoIT {
     }
 
     @Test
+    void requestsGet503WhileRedisIsDown() throws Exception {
+        try (ConfigurableApplicationContext context = run()) {
+            String url = "http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port");
+
+            context.getBean(RedisNode.class).kill();
+
+            assertThat(order(url, 1)).isEqualTo(503);
+        }
+    }
+
+    @Test
     void lostUpdateFailsTheRun() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> run("--distlock.locks.views.mode=read"))
