@@ -1,28 +1,20 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import com.alibaba.druid.pool.DruidDataSource;
 import io.distlock.concurrent.Waits;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.SqlRecords;
 import io.distlock.devservers.StoredRecords;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.jdbc.SqlScript;
-import io.distlock.txn.TransactionCoordinator;
-import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
-import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
-import io.distlock.txn.engine.ProtocolProbe;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.MessageRelay;
 import io.distlock.txn.messaging.MessageTable;
-import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Confirm;
@@ -32,96 +24,41 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
-import org.springframework.dao.PessimisticLockingFailureException;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.annotation.Propagation;
-import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Which of two transactions goes first, and the stored format of ordered messages. All messages have one key; no broker is contacted. */
-@Tag("database")
+/** Which of two transactions goes first, and the stored format of ordered messages. */
 @ExtendWith(OutputCaptureExtension.class)
-class OrderedMessagesIT {
+class OrderedMessagesIT extends AbstractMessagesIT {
 
-    private static final String LOCK_ROW = "UPDATE ordered_stock SET pieces = pieces + 1 WHERE id = 1";
     private static final Logger RELAY_LOG = (Logger) LoggerFactory.getLogger(MessageRelay.class);
 
-    /** The rollbacks that Spring does not report to synchronizations. */
-    enum DirectRollback {
-        SAVEPOINT,
-        SQL,
-        WHOLE;
-
-        void undo(ApplicationContext context, Runnable work) {
-            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
-            jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-                Savepoint savepoint = connection.setSavepoint();
-                jdbc.execute("SAVEPOINT Part");
-                work.run();
-                switch (this) {
-                    case SAVEPOINT -> connection.rollback(savepoint);
-                    case SQL -> jdbc.execute("ROLLBACK TO SAVEPOINT part");
-                    case WHOLE -> connection.rollback();
-                }
-                return true;
-            });
-        }
-    }
-
-    private static DatabaseServer server;
-
-    private final Broker broker = new Broker();
-    private volatile Runnable afterDecision = () -> {};
-
-    @BeforeAll
-    static void start() {
-        server = DatabaseServer.start();
-    }
-
     @AfterAll
-    static void stop() {
+    static void restoreLogLevel() {
         RELAY_LOG.setLevel(null);
-        server.close();
     }
 
     static List<String> platforms() {
@@ -138,32 +75,6 @@ class OrderedMessagesIT {
             assertWaiterFollows(context, work -> local(context, work), lock);
             assertWaiterFollows(context, work -> distributed(context, () -> local(context, work)), lock);
             assertOrderOfTries(context);
-        });
-    }
-
-    /** InnoDB rolls the victim back, and runs its later statements in a new transaction. */
-    @ParameterizedTest
-    @CsvSource({
-        "distlock.txn.xa.enabled=false, REQUIRED",
-        "distlock.txn.xa.enabled=false, NESTED",
-        "distlock.txn.services=orders, REQUIRED"
-    })
-    void victimOfAnIgnoredDeadlockSendsNothing(String mode, Propagation ofSender) {
-        ServiceDatabase database = database();
-        database.jdbc().execute("INSERT INTO ordered_stock VALUES (2, 0)");
-        instance(database).withPropertyValues(mode).run(context -> {
-            assertThatExceptionOfType(RuntimeException.class)
-                    .isThrownBy(() -> local(context, () -> {
-                        TransactionTemplate sender =
-                                new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-                        sender.setPropagationBehavior(ofSender.value());
-                        sender.executeWithoutResult(status -> send(context, "victim"));
-                        loseDeadlock(context);
-                    }));
-            local(context, () -> send(context, "later"));
-
-            await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.contains("later"));
-            assertThat(broker.delivered).doesNotContain("victim");
         });
     }
 
@@ -216,197 +127,6 @@ class OrderedMessagesIT {
             await().atMost(TestTimeout.LIMIT)
                     .untilAsserted(() -> assertThat(broker.delivered.stream().distinct())
                             .containsExactly("first", "callback", "listener"));
-        });
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void rollbackOnTheConnectionFailsAPlainTransactionIfItUndoesASend(DirectRollback rollback) {
-        ServiceDatabase database = database();
-        instance(database).run(context -> {
-            for (boolean isFirst : List.of(true, false)) {
-                assertThatExceptionOfType(RuntimeException.class)
-                        .isThrownBy(() -> local(context, () -> {
-                            if (!isFirst) {
-                                send(context, "earlier");
-                            }
-                            rollback.undo(context, () -> send(context, "undone"));
-                            context.getBean(JdbcTemplate.class).update(LOCK_ROW);
-                            send(context, "later");
-                        }))
-                        .withMessageContaining("set savepoints through Spring");
-            }
-            local(context, () -> send(context, "next"));
-
-            assertDelivered("next");
-            assertThat(broker.delivered).containsOnly("next");
-            assertThat(database.jdbc().queryForObject("SELECT pieces FROM ordered_stock", Integer.class))
-                    .isZero();
-        });
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void rollbackOnAJoinedConnectionWithdrawsItsMessages(DirectRollback rollback) {
-        instance(database()).withPropertyValues("distlock.txn.services=orders").run(context -> {
-            distributed(context, () -> {
-                local(context, () -> send(context, "committed"));
-                local(context, () -> {
-                    send(context, "earlier");
-                    rollback.undo(context, () -> send(context, "undone"));
-                    rollback.undo(context, () -> send(context, "undone"));
-                    send(context, "later");
-                });
-            });
-
-            if (rollback == DirectRollback.WHOLE) {
-                assertDelivered("committed", "later");
-            } else {
-                assertDelivered("committed", "earlier", "later");
-            }
-        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void savepointsAndCommitsOnTheConnectionPassIfTheyUndoNoSend(boolean isDistributed) {
-        ServiceDatabase database = database();
-        instance(database).withPropertyValues("distlock.txn.services=orders").run(context -> {
-            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
-            Runnable commit = () -> jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-                connection.commit();
-                return true;
-            });
-            Runnable work = () -> local(context, () -> {
-                send(context, "first");
-                DirectRollback.SAVEPOINT.undo(context, () -> jdbc.update(LOCK_ROW));
-                commit.run();
-                send(context, "second");
-                DirectRollback.SQL.undo(context, () -> jdbc.update(LOCK_ROW));
-                send(context, "third");
-                commit.run();
-            });
-
-            if (isDistributed) {
-                distributed(context, work);
-            } else {
-                work.run();
-            }
-
-            assertDelivered("first", "second", "third");
-            awaitNone(database, MessageTable.NAME);
-        });
-    }
-
-    /** On MySQL, a savepoint replaces an earlier one of its name. */
-    @Test
-    void joinedConnectionFollowsQuotedAndRepeatedSavepointNames() {
-        instance(database()).withPropertyValues("distlock.txn.services=orders").run(context -> {
-            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
-            String name = DatabaseServer.isPostgres() ? "\"Line 1\"" : "`Line 1`";
-            String inner = DatabaseServer.isPostgres() ? name : "part";
-
-            distributed(
-                    context,
-                    () -> local(context, () -> {
-                        send(context, "first");
-                        jdbc.execute("SAVEPOINT " + name);
-                        send(context, "undone");
-                        jdbc.execute("SAVEPOINT " + inner);
-                        jdbc.execute("RELEASE SAVEPOINT " + inner);
-                        jdbc.execute("ROLLBACK TO " + name);
-                        send(context, "second");
-                    }));
-
-            assertDelivered("first", "second");
-        });
-    }
-
-    @Test
-    void messageThatSpringWithdrewBeforeADirectCommitHidesNoLaterRollback() {
-        instance(database()).run(context -> {
-            TransactionTemplate nested = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
-
-            assertThatExceptionOfType(RuntimeException.class)
-                    .isThrownBy(() -> local(context, () -> {
-                        send(context, "first");
-                        nested.executeWithoutResult(status -> {
-                            send(context, "withdrawn");
-                            status.setRollbackOnly();
-                        });
-                        context.getBean(JdbcTemplate.class).execute("COMMIT");
-                        DirectRollback.WHOLE.undo(context, () -> send(context, "undone"));
-                    }))
-                    .withMessageContaining("set savepoints through Spring");
-        });
-    }
-
-    /** Only PostgreSQL rejects statements after a failed one. */
-    @Test
-    void messageIsDeliveredOnlyIfItsSendSucceeds() {
-        instance(database()).run(context -> {
-            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
-
-            local(context, () -> {
-                DirectRollback.SAVEPOINT.undo(context, () -> {
-                    assertThat(catchThrowable(() -> jdbc.update("INSERT INTO ordered_stock VALUES (1, 0)")))
-                            .isNotNull();
-                    if (DatabaseServer.isPostgres()) {
-                        assertThat(catchThrowable(() -> send(context, "failed")))
-                                .isNotNull();
-                    }
-                });
-                send(context, "later");
-            });
-
-            assertDelivered("later");
-        });
-    }
-
-    @Test
-    void tablesAreCreatedAndWrittenBehindDruidsWallFilter() throws SQLException {
-        DruidDataSource pool = new DruidDataSource();
-        ServiceDatabase database = database();
-        pool.setUrl(database.url());
-        if (DatabaseServer.isPostgres()) {
-            pool.setUsername("postgres");
-        }
-        pool.setFilters("wall");
-
-        instance(database).withBean(DataSource.class, () -> pool).run(context -> {
-            local(context, () -> {
-                send(context, "first");
-                send(context, "second");
-            });
-
-            assertDelivered("first", "second");
-        });
-    }
-
-    @Test
-    void savepointsAroundTheFirstMessageAreNoRollback() {
-        ServiceDatabase database = database();
-        instance(database).run(context -> {
-            TransactionTemplate nested = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
-
-            local(context, () -> {
-                nested.executeWithoutResult(status -> {
-                    send(context, "withdrawn");
-                    status.setRollbackOnly();
-                });
-                nested.executeWithoutResult(status -> send(context, "first"));
-                nested.executeWithoutResult(status -> {
-                    send(context, "withdrawn");
-                    status.setRollbackOnly();
-                });
-                send(context, "second");
-            });
-
-            assertDelivered("first", "second");
-            assertThat(broker.delivered).doesNotContain("withdrawn");
-            awaitNone(database, MessageTable.NAME);
         });
     }
 
@@ -589,88 +309,6 @@ class OrderedMessagesIT {
         assertDelivered("first", "second");
     }
 
-    @Test
-    void sendingLeavesTheLastGeneratedIdAndAnOpenResultAlone() {
-        ServiceDatabase database = database();
-        boolean isPostgres = DatabaseServer.isPostgres();
-        database.jdbc().execute("CREATE TABLE generated_id (id SERIAL, note INT)");
-        database.jdbc().update("INSERT INTO generated_id (note) VALUES (1), (2)");
-        instance(database).run(context -> {
-            JdbcTemplate jdbc =
-                    new JdbcTemplate(context.getBean(JdbcTemplate.class).getDataSource());
-
-            local(context, () -> {
-                jdbc.update("INSERT INTO generated_id (note) VALUES (3)");
-                send(context, "placed");
-                assertThat(jdbc.queryForObject(isPostgres ? "SELECT lastval()" : "SELECT LAST_INSERT_ID()", Long.class))
-                        .isEqualTo(3);
-            });
-            local(
-                    context,
-                    () -> jdbc.query(
-                            connection -> {
-                                PreparedStatement select =
-                                        connection.prepareStatement("SELECT note FROM generated_id ORDER BY id");
-                                select.setFetchSize(
-                                        connection.getMetaData().getDriverName().startsWith("MySQL")
-                                                ? Integer.MIN_VALUE
-                                                : 1);
-                                return select;
-                            },
-                            (RowCallbackHandler) row -> send(context, row.getString(1))));
-
-            await().atMost(TestTimeout.LIMIT)
-                    .until(() -> broker.delivered.containsAll(List.of("placed", "1", "2", "3")));
-        });
-    }
-
-    @Test
-    void withdrawnFirstMessageBlocksNoOtherSender() {
-        instance(database()).run(context -> {
-            TransactionTemplate nested = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
-
-            local(context, () -> {
-                context.getBean(JdbcTemplate.class).update(LOCK_ROW);
-                nested.executeWithoutResult(status -> {
-                    send(context, "withdrawn");
-                    status.setRollbackOnly();
-                });
-                send(context, "kept");
-                inBackground(new CompletableFuture<>(), () -> local(context, () -> send(context, "other")));
-                await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.contains("other"));
-            });
-
-            assertDelivered("other", "kept");
-        });
-    }
-
-    /** InnoDB chooses the transaction with fewer changes, and PostgreSQL the one that checks first. */
-    private static void loseDeadlock(ApplicationContext context) {
-        JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
-        String lockOtherRow = "UPDATE ordered_stock SET pieces = pieces + 1 WHERE id = 2";
-        CompletableFuture<Void> locked = new CompletableFuture<>();
-        jdbc.update(LOCK_ROW);
-        inBackground(
-                new CompletableFuture<>(),
-                () -> local(context, () -> {
-                    if (DatabaseServer.isPostgres()) {
-                        jdbc.execute("SET LOCAL deadlock_timeout = '1h'");
-                    }
-                    IntStream.range(3, 50).forEach(id -> jdbc.update("INSERT INTO ordered_stock VALUES (?, 0)", id));
-                    jdbc.update(lockOtherRow);
-                    locked.complete(null);
-                    jdbc.update(LOCK_ROW);
-                }));
-        Waits.join(locked);
-        if (DatabaseServer.isPostgres()) {
-            await().pollInSameThread().atMost(TestTimeout.LIMIT).until(() -> !jdbc.queryForList(
-                            "SELECT 1 FROM pg_locks WHERE NOT granted")
-                    .isEmpty());
-        }
-        assertThatExceptionOfType(PessimisticLockingFailureException.class).isThrownBy(() -> jdbc.update(lockOtherRow));
-    }
-
     private static EntityManagerFactory jpa(ApplicationContext context) {
         LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
         jpa.setDataSource(context.getBean(DataSource.class));
@@ -693,72 +331,8 @@ class OrderedMessagesIT {
         await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.contains("unanswered"));
     }
 
-    private void assertDelivered(String... last) {
-        broker.answer.complete(null);
-        await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.containsAll(List.of(last)));
-        assertThat(broker.delivered.stream().distinct()).endsWith(last).doesNotContain("undone", "failed");
-    }
-
-    private static void inBackground(CompletableFuture<Void> done, Runnable work) {
-        var unused = done.completeAsync(
-                () -> {
-                    work.run();
-                    return null;
-                },
-                task -> new Thread(task).start());
-    }
-
-    private static void send(ApplicationContext context, String value) {
-        context.getBean(TransactionalMessages.class).send(KafkaMessage.of("orders", value));
-    }
-
-    private static void local(ApplicationContext context, Runnable work) {
-        context.getBean(TransactionOperations.class).executeWithoutResult(status -> work.run());
-    }
-
-    private static void distributed(ApplicationContext context, Runnable work) {
-        try {
-            context.getBean(TransactionCoordinator.class)
-                    .execute(TransactionOptions.of("order").withTimeout(TestTimeout.LIMIT), Executors.callable(work));
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static void awaitNone(ServiceDatabase database, String rows) {
-        await().atMost(TestTimeout.LIMIT).until(() -> database.jdbc()
-                .queryForList("SELECT 1 FROM " + rows + " LIMIT 1")
-                .isEmpty());
-    }
-
     private static String script(String name, ServiceDatabase database) {
         return SqlScript.read(MessageTable.class, "/io/distlock/txn/%s-%s.sql".formatted(name, database.platform()));
-    }
-
-    private static ServiceDatabase database() {
-        ServiceDatabase database = ServiceDatabase.create(server, server.platform());
-        database.jdbc().execute("CREATE TABLE ordered_stock (id INT PRIMARY KEY, pieces INT)");
-        database.jdbc().execute("INSERT INTO ordered_stock VALUES (1, 0)");
-        return database;
-    }
-
-    private ApplicationContextRunner instance(ServiceDatabase database) {
-        return database.instance()
-                .withPropertyValues(
-                        "distlock.txn.lock-wait=2m",
-                        "distlock.txn.messages.enabled=true",
-                        "distlock.txn.messages.retry-interval=1h")
-                .withBean(Broker.class, () -> broker)
-                .withBean(TransactionEngineCustomizer.class, () -> new TransactionEngineCustomizer() {
-                    @Override
-                    public ProtocolProbe probe(String log) {
-                        return (point, transaction) -> {
-                            if (point == ProtocolProbe.Point.AFTER_DECISION) {
-                                afterDecision.run();
-                            }
-                        };
-                    }
-                });
     }
 
     @Entity(name = "OrderedItem")
@@ -793,43 +367,5 @@ class OrderedMessagesIT {
 
         @Cancel
         public void cancel(String value) {}
-    }
-
-    static final class Broker implements MessageBroker<KafkaMessage> {
-
-        private final Queue<String> delivered = new ConcurrentLinkedQueue<>();
-        private volatile CompletableFuture<Void> answer = CompletableFuture.completedFuture(null);
-
-        @Override
-        public String name() {
-            return "recording";
-        }
-
-        @Override
-        public Class<KafkaMessage> messageType() {
-            return KafkaMessage.class;
-        }
-
-        @Override
-        public StoredMessage serialize(KafkaMessage message, String id, Map<String, String> context) {
-            return new StoredMessage(
-                    id,
-                    name(),
-                    "none",
-                    message.topic(),
-                    Map.of("key", "one", "value", String.valueOf(message.value())));
-        }
-
-        @Override
-        public void send(StoredMessage message) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<Publication> start(StoredMessage message) {
-            delivered.add(message.fields().getOrDefault("value", ""));
-            CompletableFuture<Void> result = answer;
-            return Optional.of(() -> result);
-        }
     }
 }
