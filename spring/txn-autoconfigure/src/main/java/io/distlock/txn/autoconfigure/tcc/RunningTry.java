@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.database.BoundConnections;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.IntConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -59,30 +59,22 @@ public record RunningTry(Transaction transaction) implements TransactionSynchron
 
     /** A transaction that a callback begins has other connections or, with JTA, another binding. */
     private record Committed(
-            Transaction transaction, Optional<ThreadTransaction> bound, Set<ConnectionHolder> connections) {
+            Transaction transaction, Optional<ThreadTransaction> bound, List<ConnectionHolder> connections) {
 
         static Committed onThisThread(Transaction transaction) {
-            return new Committed(transaction, ThreadTransaction.current(), boundConnections());
+            return new Committed(transaction, ThreadTransaction.current(), BoundConnections.all());
         }
 
         boolean isInnermost() {
-            Set<ConnectionHolder> now = boundConnections();
+            List<ConnectionHolder> now = BoundConnections.all();
             return bound.equals(ThreadTransaction.current())
                     && now.containsAll(connections)
                     && now.stream().allMatch(holder -> connections.contains(holder) || !isInTransaction(holder));
         }
 
-        private static Set<ConnectionHolder> boundConnections() {
-            return TransactionSynchronizationManager.getResourceMap().values().stream()
-                    .filter(ConnectionHolder.class::isInstance)
-                    .map(ConnectionHolder.class::cast)
-                    .collect(Collectors.toSet());
-        }
-
         private static boolean isInTransaction(ConnectionHolder holder) {
             try {
-                return holder.getConnectionHandle() != null
-                        && !holder.getConnection().getAutoCommit();
+                return BoundConnections.isInTransaction(holder);
             } catch (SQLException closed) {
                 return false;
             }

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.jdbc.DatabaseLocation;
+import io.distlock.txn.autoconfigure.database.BoundConnections;
 import io.distlock.txn.autoconfigure.manager.EndedTransaction;
 import io.distlock.txn.messaging.LocalMessages;
 import io.distlock.txn.messaging.StoredMessage;
@@ -78,9 +79,8 @@ final class LocalOutbox {
         if (isInCallback ? hooks.isInnermostOpen() : !hooks.hasInnermostEnded()) {
             return false;
         }
-        for (Object resource :
-                TransactionSynchronizationManager.getResourceMap().values()) {
-            if (resource instanceof ConnectionHolder holder && !hooks.observes(holder) && isInTransaction(holder)) {
+        for (ConnectionHolder holder : BoundConnections.all()) {
+            if (!hooks.observes(holder) && BoundConnections.isInTransaction(holder)) {
                 return false;
             }
         }
@@ -102,10 +102,6 @@ final class LocalOutbox {
         }
     }
 
-    private static boolean isInTransaction(ConnectionHolder holder) throws SQLException {
-        return holder.getConnectionHandle() != null && !holder.getConnection().getAutoCommit();
-    }
-
     /** Compares locations instead of beans, because the transaction may reach the database through a router or proxy. */
     private Completion begin() throws SQLException {
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
@@ -114,9 +110,8 @@ final class LocalOutbox {
         outbox.prepare();
         Map<ConnectionHolder, UnaryOperator<String>> reachable = new LinkedHashMap<>();
         List<ConnectionHolder> others = new ArrayList<>();
-        for (Object resource :
-                TransactionSynchronizationManager.getResourceMap().values()) {
-            if (resource instanceof ConnectionHolder holder && isInTransaction(holder)) {
+        for (ConnectionHolder holder : BoundConnections.all()) {
+            if (BoundConnections.isInTransaction(holder)) {
                 Optional<UnaryOperator<String>> names = database.namesOn(holder.getConnection());
                 if (names.isPresent()) {
                     reachable.put(holder, names.get());
@@ -292,9 +287,8 @@ final class LocalOutbox {
 
         private boolean hasOtherTransaction() {
             try {
-                for (Object resource :
-                        TransactionSynchronizationManager.getResourceMap().values()) {
-                    if (resource instanceof ConnectionHolder other && !other.equals(holder) && isInTransaction(other)) {
+                for (ConnectionHolder other : BoundConnections.all()) {
+                    if (!other.equals(holder) && BoundConnections.isInTransaction(other)) {
                         return true;
                     }
                 }
