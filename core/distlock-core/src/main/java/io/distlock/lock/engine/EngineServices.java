@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockListener;
 import io.distlock.lock.LockStoreException;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -145,7 +147,21 @@ record EngineServices(
                 : new LockStoreException("The lock store failed: " + cause, cause);
     }
 
-    private static String randomId(RandomGenerator random, int sizeBytes) {
+    /** As {@link #causeOf}, but keeps the exception with which the engine itself has ended a wait. */
+    static DistributedLockException refusalOf(@Nullable Throwable failure) {
+        return failure instanceof DistributedLockException known ? known : causeOf(failure);
+    }
+
+    /** Completes a future with the result of a call to the store, or with its {@linkplain #causeOf failure}. */
+    static <T> void settle(CompletableFuture<T> target, T result, @Nullable Throwable failure) {
+        if (failure == null) {
+            target.complete(result);
+        } else {
+            target.completeExceptionally(causeOf(failure));
+        }
+    }
+
+    static String randomId(RandomGenerator random, int sizeBytes) {
         byte[] bytes = new byte[sizeBytes];
         random.nextBytes(bytes);
         return ID_ENCODER.encodeToString(bytes);

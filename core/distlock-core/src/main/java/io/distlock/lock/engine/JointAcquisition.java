@@ -193,15 +193,9 @@ final class JointAcquisition implements Waiter.Place {
 
     private static @Nullable DistributedLockException failureOf(
             Part part, @Nullable DistributedLockException otherwise) {
-        DistributedLockException[] found = new DistributedLockException[1];
-        part.waiter().result().whenComplete((handle, failure) -> {
-            if (failure instanceof DistributedLockException known) {
-                found[0] = known;
-            } else if (failure != null) {
-                found[0] = EngineServices.causeOf(failure);
-            }
-        });
-        return found[0] == null ? otherwise : found[0];
+        CompletableFuture<@Nullable Throwable> ended = part.waiter().result().handle((handle, thrown) -> thrown);
+        Throwable failure = ended.getNow(null);
+        return failure == null ? otherwise : EngineServices.refusalOf(failure);
     }
 
     private void succeed() {

@@ -43,7 +43,7 @@ final class KeyQueue implements Waiter.Place {
 
     private final EngineServices services;
     private final LockKey key;
-    private final LockListener listener;
+    private final LockListener holderListener;
     private final Consumer<KeyQueue> onRetired;
     private final KeyMonitor monitor;
 
@@ -59,22 +59,14 @@ final class KeyQueue implements Waiter.Place {
     private boolean closed;
     private boolean retired;
 
-    /** A queue of calls that each want the lock alone. */
-    KeyQueue(EngineServices services, LockKey key, Consumer<KeyQueue> onRetired) {
-        this(services, key, false, services.listener(), onRetired);
-    }
-
-    /** A queue of one call, which acquires the grant that readers share. */
-    static KeyQueue ofReaders(
-            EngineServices services, LockKey key, LockListener listener, Consumer<KeyQueue> onRetired) {
-        return new KeyQueue(services, key, true, listener, onRetired);
-    }
-
-    private KeyQueue(
-            EngineServices services, LockKey key, boolean shared, LockListener listener, Consumer<KeyQueue> onRetired) {
+    /**
+     * Creates a queue of calls that each want the lock alone or, if it is shared, of the one call that acquires the grant of readers. A shared
+     * queue reports only renewals, because {@link SharedReadGrant} reports the other events for each reader.
+     */
+    KeyQueue(EngineServices services, LockKey key, boolean shared, Consumer<KeyQueue> onRetired) {
         this.services = services;
         this.key = key;
-        this.listener = listener;
+        this.holderListener = shared ? LockListener.NONE : services.listener();
         this.onRetired = onRetired;
         this.monitor = new KeyMonitor(this::retireIfIdle);
         this.acquirer = new StoreAcquirer(services, key, shared, monitor, this::onGranted);
@@ -178,7 +170,7 @@ final class KeyQueue implements Waiter.Place {
             holder = null;
             current.holdUntil(LeaseRules.NEVER);
             Duration held = handle.heldFor();
-            monitor.afterwards(() -> listener.onReleased(handle, held));
+            monitor.afterwards(() -> holderListener.onReleased(handle, held));
             Duration keepFor = keeps ? minHoldLeft(handle, held) : Duration.ZERO;
             Waiter next = acquirer.next();
             if (next == null && keeps && keep(current, handle.waiter(), now)) {
@@ -301,14 +293,14 @@ final class KeyQueue implements Waiter.Place {
             if (result == RenewalResult.RENEWED_CONTENDED) {
                 contended(renewed);
             }
-            monitor.afterwards(() -> listener.onRenewed(key));
+            monitor.afterwards(() -> services.listener().onRenewed(key));
         });
     }
 
     /** @param together how many were renewed in the same request */
     void onRenewalFailed(RemoteGrant renewed, LockStoreException failure, int together) {
         renewed.renewalFailed(services.now(), failure, together);
-        listener.onRenewalFailed(key, failure);
+        services.listener().onRenewalFailed(key, failure);
     }
 
     void onExpired(RemoteGrant expired) {
@@ -394,7 +386,7 @@ final class KeyQueue implements Waiter.Place {
         }
         next.settle();
         monitor.afterwards(() -> {
-            listener.onAcquired(handle, handOver);
+            holderListener.onAcquired(handle, handOver);
             next.succeed(handle);
             services.renewer().attend(current); // last, since it may wake the timer, which the caller need not wait for
         });
@@ -477,7 +469,7 @@ final class KeyQueue implements Waiter.Place {
         Duration held = ended.heldFor();
         monitor.afterwards(() -> {
             ended.tellLost();
-            listener.onLost(ended, held);
+            holderListener.onLost(ended, held);
         });
     }
 

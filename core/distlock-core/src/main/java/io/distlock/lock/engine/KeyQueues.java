@@ -67,7 +67,8 @@ final class KeyQueues implements LockStoreListener {
     private Waiter.Place enterQueue(Waiter waiter) {
         LockKey key = waiter.request().key();
         while (!closed) {
-            KeyQueue queue = queues.computeIfAbsent(key, missing -> new KeyQueue(services, missing, this::remove));
+            KeyQueue queue =
+                    queues.computeIfAbsent(key, missing -> new KeyQueue(services, missing, false, this::remove));
             if (queue.enter(waiter)) {
                 if (closed) {
                     queue.close(); // the engine was closed meanwhile and may have missed this queue

@@ -3,7 +3,6 @@ package io.distlock.lock.engine;
 import io.distlock.lock.LockKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -74,8 +73,7 @@ final class KeyReaders implements Waiter.Place {
     }
 
     Stream<LocalLock> snapshots() {
-        return monitor.run(
-                () -> grants.stream().map(SharedReadGrant::snapshot).flatMap(Optional::stream).toList().stream());
+        return monitor.run(() -> grants.stream().map(SharedReadGrant::snapshot).toList().stream());
     }
 
     void close() {

@@ -44,23 +44,16 @@ final class ReleaseBatch implements KeyQueue.ReleaseCall {
             GiveUp one = collected.get(i);
             CompletableFuture<ReleaseOutcome> answer = answers.get(i);
             Stages.start(() -> store.release(one.key(), one.owner(), one.keepFor()))
-                    .whenComplete((outcome, failure) -> settle(answer, outcome, failure));
+                    .whenComplete((outcome, failure) -> EngineServices.settle(answer, outcome, failure));
         }
     }
 
     private void sendTogether() {
         Stages.start(() -> store.releaseTogether(List.copyOf(collected))).whenComplete((outcomes, failure) -> {
             for (int i = 0; i < answers.size(); i++) {
-                settle(answers.get(i), failure == null ? outcomes.get(i) : ReleaseOutcome.NOT_HELD, failure);
+                ReleaseOutcome outcome = failure == null ? outcomes.get(i) : ReleaseOutcome.NOT_HELD;
+                EngineServices.settle(answers.get(i), outcome, failure);
             }
         });
-    }
-
-    private static void settle(CompletableFuture<ReleaseOutcome> answer, ReleaseOutcome outcome, Throwable failure) {
-        if (failure == null) {
-            answer.complete(outcome);
-        } else {
-            answer.completeExceptionally(EngineServices.causeOf(failure));
-        }
     }
 }

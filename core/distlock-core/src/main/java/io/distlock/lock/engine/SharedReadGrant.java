@@ -2,10 +2,8 @@ package io.distlock.lock.engine;
 
 import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockKey;
-import io.distlock.lock.LockListener;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockNotAcquiredException;
-import io.distlock.lock.LockRequest;
 import io.distlock.lock.ReleaseOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,10 +51,8 @@ final class SharedReadGrant {
         this.onEnded = onEnded;
         this.key = opener.request().key();
         this.opener = opener;
-        this.queue = KeyQueue.ofReaders(services, key, new RenewalsOnly(services.listener()), queues::removeOfReaders);
-        LockRequest request = opener.request();
-        this.contender =
-                opener.triesOnce() ? opener.forGrant(request) : opener.forGrant(request.withWaitTime(PATIENCE));
+        this.queue = new KeyQueue(services, key, true, queues::removeOfReaders);
+        this.contender = new Waiter(opener, key, opener.triesOnce() ? Duration.ZERO : PATIENCE, null);
         waiting.add(opener.queuedAt(services.now()));
     }
 
@@ -137,16 +133,16 @@ final class SharedReadGrant {
         return waiting.contains(waiter) && queue.onFirstAnswer(() -> readers.giveUp(waiter, why));
     }
 
-    Optional<LocalLock> snapshot() {
+    LocalLock snapshot() {
         Optional<LocalLock.Holder> first = inside.stream().findFirst().map(SharedLock::describe);
-        return Optional.of(new LocalLock(
+        return new LocalLock(
                 key,
                 LockMode.READ,
                 first.isPresent() ? LockState.HELD : LockState.ACQUIRING,
                 first,
                 inside.size(),
                 waiting.size(),
-                Waiter.longestWait(waiting, services.now())));
+                Waiter.longestWait(waiting, services.now()));
     }
 
     CompletableFuture<ReleaseOutcome> leave(SharedLock handle, boolean keeps) {
@@ -165,13 +161,8 @@ final class SharedReadGrant {
                 return;
             }
             end();
-            monitor.afterwards(() -> held.end(keeps).whenComplete((released, failure) -> {
-                if (failure == null) {
-                    outcome.complete(released);
-                } else {
-                    outcome.completeExceptionally(EngineServices.causeOf(failure));
-                }
-            }));
+            monitor.afterwards(() -> held.end(keeps)
+                    .whenComplete((released, failure) -> EngineServices.settle(outcome, released, failure)));
         });
         return outcome;
     }
@@ -198,8 +189,7 @@ final class SharedReadGrant {
     }
 
     private void onFailed(@Nullable Throwable failure) {
-        DistributedLockException known =
-                failure instanceof DistributedLockException refused ? refused : EngineServices.causeOf(failure);
+        DistributedLockException known = EngineServices.refusalOf(failure);
         waiting.forEach(waiter -> waiter.refuse(known, monitor));
         waiting.clear();
         end();
@@ -221,19 +211,5 @@ final class SharedReadGrant {
     private void end() {
         ended = true;
         onEnded.accept(this);
-    }
-
-    /** Passes on renewals only: acquiring and releasing is reported for each call that shares the grant. */
-    private record RenewalsOnly(LockListener listener) implements LockListener {
-
-        @Override
-        public void onRenewed(LockKey key) {
-            listener.onRenewed(key);
-        }
-
-        @Override
-        public void onRenewalFailed(LockKey key, Throwable failure) {
-            listener.onRenewalFailed(key, failure);
-        }
     }
 }

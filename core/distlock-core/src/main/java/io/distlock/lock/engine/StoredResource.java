@@ -34,7 +34,7 @@ record StoredResource(LockKey key, VersionOptions options, VersionEngine engine)
         WaitBudget budget = new WaitBudget(waitTime, engine.runtime().nanoTime());
         Duration poll = POLL_MIN;
         while (true) {
-            VersionReading reading = ask();
+            VersionReading reading = answer(engine.store().read(key, options.workTime()));
             if (reading instanceof VersionReading.Stable stable) {
                 return stable.version();
             }
@@ -83,10 +83,6 @@ record StoredResource(LockKey key, VersionOptions options, VersionEngine engine)
     OptimisticConflictException conflict(String what) {
         engine.listener().onOptimisticConflict(key);
         return new OptimisticConflictException("Resource '%s' %s".formatted(key, what));
-    }
-
-    private VersionReading ask() {
-        return answer(engine.store().read(key, options.workTime()));
     }
 
     /** Waits without end, because the store ends each call in time. */

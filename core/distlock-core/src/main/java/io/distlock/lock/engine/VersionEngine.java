@@ -10,7 +10,6 @@ import io.distlock.lock.VersionedWork;
 import io.distlock.lock.spi.Owner;
 import io.distlock.lock.spi.VersionStore;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 
@@ -120,8 +119,6 @@ public final class VersionEngine implements VersionManager {
     }
 
     private String randomId() {
-        byte[] bytes = new byte[16];
-        runtime.random().nextBytes(bytes);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return EngineServices.randomId(runtime.random(), 16);
     }
 }

@@ -70,7 +70,7 @@ final class Waiter {
         this.batch = null;
     }
 
-    /** The part of a call for several locks that waits for one of them. */
+    /** Waits for one lock on behalf of a call: for one of its several locks, or for the read grant that it shares with others. */
     Waiter(
             Waiter call,
             LockKey key,
@@ -96,11 +96,6 @@ final class Waiter {
                 .mapToLong(waiter -> nowNanos - waiter.queuedNanos)
                 .max()
                 .orElse(0));
-    }
-
-    /** The waiter that takes a grant on behalf of this one and others. */
-    Waiter forGrant(LockRequest grant) {
-        return new Waiter(this, grant.key(), grant.waitTime().orElse(waitTime), null);
     }
 
     CompletionStage<AcquireResult> acquireFrom(LockStore store, AcquireCommand command) {
