@@ -196,13 +196,10 @@ public final class MemoryLockStore implements LockStore {
 
     /** How many locks leave a trace here, for tests of leaks. */
     public int size() {
-        mutex.lock();
-        try {
+        return guarded(() -> {
             sweep();
             return slots.size() + versions.size();
-        } finally {
-            mutex.unlock();
-        }
+        });
     }
 
     private <R> CompletableFuture<R> step(LockKey key, BiFunction<LockSlot, Long, R> change) {

@@ -1,5 +1,6 @@
 package io.distlock.lock.semaphore;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
@@ -7,12 +8,12 @@ import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.engine.PlainLockManager;
+import io.distlock.lock.engine.WaitBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,7 @@ final class PermitSearch {
     private final LockManager locks;
     private final PermitLocks keys;
     private final SemaphoreRuntime runtime;
-    private final long startNanos;
-    private final Duration wait;
+    private final WaitBudget budget;
     private final Function<@Nullable Throwable, Throwable> failure;
     private final CompletableFuture<Permit> result = new CompletableFuture<>();
 
@@ -50,8 +50,7 @@ final class PermitSearch {
         this.locks = locks;
         this.keys = keys;
         this.runtime = runtime;
-        this.startNanos = runtime.nanoTime().getAsLong();
-        this.wait = wait;
+        this.budget = new WaitBudget(wait, runtime.nanoTime());
         this.failure = failure;
     }
 
@@ -102,7 +101,7 @@ final class PermitSearch {
         if (cause instanceof LockNotAcquiredException) {
             return !result.isDone();
         }
-        if (cause instanceof LockStoreException && !left().isZero() && !result.isDone()) {
+        if (cause instanceof LockStoreException && !budget.left().isZero() && !result.isDone()) {
             allBusy.run();
         } else {
             result.completeExceptionally(failure.apply(cause));
@@ -111,7 +110,7 @@ final class PermitSearch {
     }
 
     private void queueAtTheGate() {
-        Duration left = left();
+        Duration left = budget.left();
         if (left.isZero()) {
             result.completeExceptionally(failure.apply(null));
             return;
@@ -126,7 +125,7 @@ final class PermitSearch {
     }
 
     private void watch() {
-        Duration left = left();
+        Duration left = budget.left();
         int[] numbers = keys.shuffled(runtime);
         if (left.isZero()) {
             result.completeExceptionally(failure.apply(null));
@@ -170,7 +169,7 @@ final class PermitSearch {
 
     /** A refusal says why; that the time is over the semaphore says better. */
     private void giveUp(@Nullable Throwable cause) {
-        boolean timeIsOver = cause instanceof LockNotAcquiredException && left().isZero();
+        boolean timeIsOver = cause instanceof LockNotAcquiredException && budget.left().isZero();
         result.completeExceptionally(failure.apply(timeIsOver ? null : cause));
     }
 
@@ -234,12 +233,7 @@ final class PermitSearch {
         }
     }
 
-    private Duration left() {
-        Duration left = wait.minusNanos(runtime.nanoTime().getAsLong() - startNanos);
-        return left.isNegative() ? Duration.ZERO : left;
-    }
-
     private static @Nullable Throwable causeOf(@Nullable Throwable thrown) {
-        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        return thrown == null ? null : Stages.cause(thrown);
     }
 }
