@@ -20,12 +20,9 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void waitersAreServedInOrder() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
-        Owner first = owner("p2");
-        Owner second = owner("p3");
-        fixture.take(holder);
-        busy(fixture.ask(first));
-        busy(fixture.ask(second));
+        Owner holder = fixture.newHolder("p1");
+        Owner first = fixture.newBlockedWriter("p2");
+        Owner second = fixture.newBlockedWriter("p3");
 
         fixture.release(holder);
         busy(fixture.ask(second));
@@ -41,8 +38,7 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void attemptThatDoesNotQueueLeavesNoTrace() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
-        fixture.take(holder);
+        Owner holder = fixture.newHolder("p1");
         busy(fixture.tryOnce(owner("p2")));
 
         assertThat(answer(fixture.store.inspect(fixture.key)).orElseThrow().waitingProcesses())
@@ -55,10 +51,8 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void askingAgainKeepsThePlace() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
-        Owner first = owner("p2");
-        fixture.take(holder);
-        fixture.ask(first);
+        Owner holder = fixture.newHolder("p1");
+        Owner first = fixture.newWaiter("p2");
         fixture.ask(owner("p3"));
         fixture.ask(first);
 
@@ -71,10 +65,8 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void newcomerDoesNotBargeAfterRelease() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
-        Owner waiter = owner("p2");
-        fixture.take(holder);
-        fixture.ask(waiter);
+        Owner holder = fixture.newHolder("p1");
+        Owner waiter = fixture.newWaiter("p2");
 
         fixture.release(holder);
 
@@ -86,9 +78,8 @@ public interface FairContract extends LockStoreContract {
     default void newcomerDoesNotBargeAfterExpiry() {
         LockStoreFixture fixture = fixture();
         Owner former = owner("p1");
-        Owner waiter = owner("p2");
         Granted grant = fixture.takeBriefly(former, 1);
-        fixture.ask(waiter);
+        Owner waiter = fixture.newWaiter("p2");
         fixture.endLease(former);
         fixture.awaitEnd(grant);
 
@@ -101,9 +92,8 @@ public interface FairContract extends LockStoreContract {
     default void headTakesTheLockAfterExpiry() {
         LockStoreFixture fixture = fixture();
         Owner former = owner("p1");
-        Owner waiter = owner("p2");
         fixture.takeBriefly(former, 1);
-        fixture.ask(waiter);
+        Owner waiter = fixture.newWaiter("p2");
         fixture.endLease(former);
 
         fixture.eventually(() -> fixture.ask(waiter) instanceof Granted);
@@ -113,10 +103,8 @@ public interface FairContract extends LockStoreContract {
     default void offerThatIsNotTakenExpires() {
         LockStoreFixture fixture = fixture();
         fixture.useShortOffers();
-        Owner holder = owner("p1");
-        Owner sleeper = owner("p2");
-        fixture.take(holder);
-        fixture.ask(sleeper);
+        Owner holder = fixture.newHolder("p1");
+        Owner sleeper = fixture.newWaiter("p2");
         fixture.release(holder);
 
         fixture.eventually(() -> fixture.tryOnce(owner("p3")) instanceof Granted);
@@ -127,10 +115,8 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void offerIsNotAGrant() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
-        Owner waiter = owner("p2");
-        fixture.take(holder);
-        fixture.ask(waiter);
+        Owner holder = fixture.newHolder("p1");
+        Owner waiter = fixture.newWaiter("p2");
         fixture.release(holder);
 
         assertThat(fixture.renew(waiter)).matches(RenewalResult::isLost);
@@ -139,12 +125,9 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void offerThatIsGivenUpIsPassedOn() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
-        Owner first = owner("p2");
-        Owner second = owner("p3");
-        fixture.take(holder);
-        fixture.ask(first);
-        fixture.ask(second);
+        Owner holder = fixture.newHolder("p1");
+        Owner first = fixture.newWaiter("p2");
+        Owner second = fixture.newWaiter("p3");
         fixture.release(holder);
 
         assertThat(fixture.release(first)).isEqualTo(ReleaseOutcome.RELEASED);
@@ -156,10 +139,8 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void waiterThatGivesUpLeavesTheQueue() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
-        Owner waiter = owner("p2");
-        fixture.take(holder);
-        fixture.ask(waiter);
+        Owner holder = fixture.newHolder("p1");
+        Owner waiter = fixture.newWaiter("p2");
 
         assertThat(fixture.release(waiter)).isEqualTo(ReleaseOutcome.NOT_HELD);
 
@@ -172,13 +153,11 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void deadHeadIsSkippedByTheRelease() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
         Owner dead = owner("p2");
-        Owner living = owner("p3");
         fixture.useShortOffersFor(dead.process());
-        fixture.take(holder);
+        Owner holder = fixture.newHolder("p1");
         fixture.askBeforeCrash(dead);
-        fixture.ask(living);
+        Owner living = fixture.newWaiter("p3");
         fixture.crashWaiter(dead, living);
 
         fixture.release(holder);
@@ -191,11 +170,10 @@ public interface FairContract extends LockStoreContract {
     default void deadHeadIsSkippedAfterExpiry() {
         LockStoreFixture fixture = fixture();
         fixture.useShortOffers();
-        Owner living = owner("p3");
         Owner former = owner("p1");
         fixture.takeBriefly(former, 1);
         fixture.ask(owner("p2"));
-        fixture.ask(living);
+        Owner living = fixture.newWaiter("p3");
         fixture.endLease(former);
 
         fixture.eventually(() -> fixture.ask(living) instanceof Granted);
@@ -204,8 +182,7 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void renewalReportsWaiters() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
-        fixture.take(holder);
+        Owner holder = fixture.newHolder("p1");
         fixture.ask(owner("p2"));
 
         assertThat(fixture.renew(holder)).isEqualTo(RenewalResult.RENEWED_CONTENDED);
@@ -215,10 +192,8 @@ public interface FairContract extends LockStoreContract {
     default void waiterGetsLockAfterKeepFor() {
         LockStoreFixture fixture = fixture();
         Duration keepFor = Duration.ofSeconds(1);
-        Owner holder = owner("p1");
-        Owner waiter = owner("p2");
-        fixture.take(holder);
-        fixture.ask(waiter);
+        Owner holder = fixture.newHolder("p1");
+        Owner waiter = fixture.newWaiter("p2");
         long start = fixture.nanoTime();
 
         answer(fixture.store.release(fixture.key, holder, keepFor));
@@ -242,9 +217,8 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void forcedReleasePassesTheLockOn() {
         LockStoreFixture fixture = fixture();
-        Owner waiter = owner("p2");
         Granted granted = fixture.take(owner("p1"));
-        fixture.ask(waiter);
+        Owner waiter = fixture.newWaiter("p2");
 
         answer(fixture.store.forceRelease(fixture.key, granted.firstToken()));
 

@@ -21,12 +21,10 @@ public interface HintsContract extends LockStoreContract {
     default void releaseNotifiesTheHeadOfTheQueue() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
-        Owner holder = owner("p1");
-        Owner waiter = owner("p2");
         RecordedHints hints = fixture.listen("p2");
         RecordedHints others = fixture.listen("p3");
-        fixture.take(holder);
-        fixture.ask(waiter);
+        Owner holder = fixture.newHolder("p1");
+        Owner waiter = fixture.newWaiter("p2");
         fixture.ask(owner("p3"));
 
         fixture.release(holder);
@@ -38,9 +36,8 @@ public interface HintsContract extends LockStoreContract {
     @Test
     default void holderIsNotifiedOfTheFirstWaiter() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
         RecordedHints hints = fixture.listen("p1");
-        fixture.take(holder);
+        Owner holder = fixture.newHolder("p1");
 
         fixture.ask(owner("p2"));
 
@@ -63,14 +60,15 @@ public interface HintsContract extends LockStoreContract {
     default void listenerThatThrowsReceivesTheNextHint() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
-        Owner waiter = owner("p2");
         RecordedHints hints = fixture.listen("p2");
         LockStore stubborn = fixture.openFor("p1");
-        RecordedHints second = new RecordedHints();
-        stubborn.listen("p1", new ThrowingListener(second));
+        RecordedHints second = new RecordedHints(() -> {
+            throw new IllegalStateException("on purpose");
+        });
+        stubborn.listen("p1", second);
         fixture.awaitListening(second);
         Granted granted = fixture.take(owner("p1"));
-        fixture.ask(waiter);
+        Owner waiter = fixture.newWaiter("p2");
 
         answer(fixture.store.forceRelease(fixture.key, granted.firstToken()));
 

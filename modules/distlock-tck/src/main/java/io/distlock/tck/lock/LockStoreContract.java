@@ -96,8 +96,7 @@ public interface LockStoreContract {
     @Test
     default void releasedLockIsFree() {
         LockStoreFixture fixture = fixture();
-        Owner owner = owner("p1");
-        fixture.take(owner);
+        Owner owner = fixture.newHolder("p1");
 
         assertThat(fixture.release(owner)).isEqualTo(ReleaseOutcome.RELEASED);
         assertThat(fixture.release(owner)).isEqualTo(ReleaseOutcome.NOT_HELD);
@@ -180,8 +179,7 @@ public interface LockStoreContract {
     default void lockReleasedWithKeepForStaysTaken() {
         LockStoreFixture fixture = fixture();
         Duration keepFor = Duration.ofSeconds(1);
-        Owner owner = owner("p1");
-        fixture.take(owner);
+        Owner owner = fixture.newHolder("p1");
         long start = fixture.nanoTime();
 
         ReleaseOutcome outcome = answer(fixture.store.release(fixture.key, owner, keepFor));
@@ -311,10 +309,8 @@ public interface LockStoreContract {
     @Test
     default void waiterHasTheLockWhenItAsksAgainAfterTheRelease() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p1");
-        Owner waiter = owner("p2");
-        fixture.take(holder);
-        busy(fixture.ask(waiter));
+        Owner holder = fixture.newHolder("p1");
+        Owner waiter = fixture.newBlockedWriter("p2");
 
         fixture.release(holder);
 
@@ -324,8 +320,7 @@ public interface LockStoreContract {
     @Test
     default void processesSeeEachOther() {
         LockStoreFixture fixture = fixture();
-        Owner first = owner("p1");
-        fixture.take(first);
+        Owner first = fixture.newHolder("p1");
         LockStore other = fixture.open();
         AcquireCommand command = new AcquireCommand(fixture.key, owner("p2"), LEASE, 1, true, "test");
 

@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -316,6 +317,37 @@ public abstract class LockStoreFixture {
 
     AcquireResult tryToRead(Owner owner) {
         return askToRead(owner, LEASE, false);
+    }
+
+    /** Returns a new owner that holds the lock. */
+    Owner newHolder(String process) {
+        return newOwner(process, this::take);
+    }
+
+    /** Returns a new owner that has requested the lock, whatever the response. */
+    Owner newWaiter(String process) {
+        return newOwner(process, this::ask);
+    }
+
+    /** Returns a new owner that has requested the lock for reading, whatever the response. */
+    Owner newReader(String process) {
+        return newOwner(process, this::askToRead);
+    }
+
+    /** As {@link #newWaiter}, and asserts that the lock was busy. */
+    Owner newBlockedWriter(String process) {
+        return newOwner(process, writer -> busy(ask(writer)));
+    }
+
+    /** As {@link #newReader}, and asserts that the lock was busy. */
+    Owner newBlockedReader(String process) {
+        return newOwner(process, reader -> busy(askToRead(reader)));
+    }
+
+    private static Owner newOwner(String process, Consumer<Owner> firstRequest) {
+        Owner owner = owner(process);
+        firstRequest.accept(owner);
+        return owner;
     }
 
     RecordedHints listen(String process) {

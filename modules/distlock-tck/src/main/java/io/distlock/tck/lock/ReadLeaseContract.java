@@ -23,8 +23,7 @@ public interface ReadLeaseContract extends ReadWriteContract {
         LockStoreFixture fixture = fixture();
         Owner gone = owner("p1");
         granted(fixture.askToRead(gone, SHORT_LEASE, true));
-        Owner writer = owner("p2");
-        fixture.ask(writer);
+        Owner writer = fixture.newWaiter("p2");
 
         fixture.eventually(() -> fixture.ask(writer) instanceof Granted);
 
@@ -51,11 +50,9 @@ public interface ReadLeaseContract extends ReadWriteContract {
     default void offerToAReaderBlocksAWriter() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
-        Owner holder = owner("p1");
-        Owner writer = owner("p3");
-        fixture.take(holder);
+        Owner holder = fixture.newHolder("p1");
         busy(fixture.askToRead(owner("p2")));
-        busy(fixture.ask(writer));
+        Owner writer = fixture.newBlockedWriter("p3");
 
         fixture.release(holder);
 
@@ -67,12 +64,9 @@ public interface ReadLeaseContract extends ReadWriteContract {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
         fixture.useShortOffers();
-        Owner holder = owner("p1");
-        Owner dead = owner("p2");
-        Owner writer = owner("p3");
-        fixture.take(holder);
-        busy(fixture.askToRead(dead));
-        busy(fixture.ask(writer));
+        Owner holder = fixture.newHolder("p1");
+        fixture.newBlockedReader("p2"); // never confirms its offer
+        Owner writer = fixture.newBlockedWriter("p3");
 
         fixture.release(holder);
 
@@ -84,11 +78,9 @@ public interface ReadLeaseContract extends ReadWriteContract {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
         Owner reading = owner("p1");
-        Owner late = owner("p2");
-        Owner dead = owner("p3");
         granted(fixture.askToRead(reading));
-        busy(fixture.ask(dead));
-        busy(fixture.askToRead(late));
+        Owner dead = fixture.newBlockedWriter("p3");
+        Owner late = fixture.newBlockedReader("p2");
 
         fixture.useShortOffersFor(dead.process());
         busy(fixture.ask(dead)); // its last request, which shortens the time for which it keeps its place

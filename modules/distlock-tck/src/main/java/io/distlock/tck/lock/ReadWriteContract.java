@@ -57,9 +57,8 @@ public interface ReadWriteContract extends LockStoreContract {
     @Test
     default void readersAndWritersExcludeEachOther() {
         LockStoreFixture fixture = fixture();
-        Owner writer = owner("p1");
         Owner reader = owner("p2");
-        fixture.take(writer);
+        Owner writer = fixture.newHolder("p1");
 
         busy(fixture.tryToRead(reader));
         fixture.release(writer);
@@ -73,12 +72,9 @@ public interface ReadWriteContract extends LockStoreContract {
     @Test
     default void writerHasTheLockWhenTheLastReaderHasLeft() {
         LockStoreFixture fixture = fixture();
-        Owner first = owner("p1");
-        Owner second = owner("p2");
-        Owner writer = owner("p3");
-        fixture.askToRead(first);
-        fixture.askToRead(second);
-        busy(fixture.ask(writer));
+        Owner first = fixture.newReader("p1");
+        Owner second = fixture.newReader("p2");
+        Owner writer = fixture.newBlockedWriter("p3");
 
         assertThat(fixture.release(first)).isEqualTo(ReleaseOutcome.RELEASED);
         busy(fixture.ask(writer));
@@ -94,11 +90,9 @@ public interface ReadWriteContract extends LockStoreContract {
     default void readersQueueBehindAWaitingWriter() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
-        Owner reading = owner("p1");
-        Owner writer = owner("p2");
         Owner late = owner("p3");
-        fixture.askToRead(reading);
-        busy(fixture.ask(writer));
+        Owner reading = fixture.newReader("p1");
+        Owner writer = fixture.newBlockedWriter("p2");
 
         busy(fixture.askToRead(late));
         busy(fixture.tryToRead(owner("p4")));
@@ -115,16 +109,11 @@ public interface ReadWriteContract extends LockStoreContract {
     default void readersAtTheHeadOfTheQueueGetTheLockTogetherAndThoseBehindAWriterDoNot() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
-        Owner holder = owner("p1");
-        Owner first = owner("p2");
-        Owner second = owner("p3");
-        Owner writer = owner("p4");
-        Owner third = owner("p5");
-        fixture.take(holder);
-        busy(fixture.askToRead(first));
-        busy(fixture.askToRead(second));
-        busy(fixture.ask(writer));
-        busy(fixture.askToRead(third));
+        Owner holder = fixture.newHolder("p1");
+        Owner first = fixture.newBlockedReader("p2");
+        Owner second = fixture.newBlockedReader("p3");
+        Owner writer = fixture.newBlockedWriter("p4");
+        Owner third = fixture.newBlockedReader("p5");
 
         fixture.release(holder);
 
@@ -145,12 +134,9 @@ public interface ReadWriteContract extends LockStoreContract {
     default void writerThatGivesUpLetsReadersPass() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
-        Owner reading = owner("p1");
-        Owner writer = owner("p2");
-        Owner late = owner("p3");
-        fixture.askToRead(reading);
-        busy(fixture.ask(writer));
-        busy(fixture.askToRead(late));
+        Owner reading = fixture.newReader("p1");
+        Owner writer = fixture.newBlockedWriter("p2");
+        Owner late = fixture.newBlockedReader("p3");
 
         assertThat(fixture.release(writer)).isEqualTo(ReleaseOutcome.NOT_HELD);
 
@@ -165,8 +151,7 @@ public interface ReadWriteContract extends LockStoreContract {
         RecordedHints hints = new RecordedHints();
         fixture.store.listen("p1", hints);
         fixture.awaitListening(hints);
-        Owner reader = owner("p1");
-        fixture.askToRead(reader);
+        Owner reader = fixture.newReader("p1");
 
         busy(fixture.ask(owner("p2")));
 
@@ -181,14 +166,10 @@ public interface ReadWriteContract extends LockStoreContract {
         RecordedHints hints = new RecordedHints();
         fixture.store.listen("p1", hints);
         fixture.awaitListening(hints);
-        Owner reading = owner("p0");
-        Owner writer = owner("p1");
-        Owner first = owner("p1");
-        Owner second = owner("p1");
-        fixture.askToRead(reading);
-        busy(fixture.ask(writer));
-        busy(fixture.askToRead(first));
-        busy(fixture.askToRead(second));
+        Owner reading = fixture.newReader("p0");
+        Owner writer = fixture.newBlockedWriter("p1");
+        Owner first = fixture.newBlockedReader("p1");
+        Owner second = fixture.newBlockedReader("p1");
 
         fixture.release(reading);
         fixture.eventually(() -> hints.has("offered", fixture.key, writer));
@@ -219,8 +200,7 @@ public interface ReadWriteContract extends LockStoreContract {
     default void renewalOfAReaderReportsWaiters() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
-        Owner reader = owner("p1");
-        fixture.askToRead(reader);
+        Owner reader = fixture.newReader("p1");
         busy(fixture.ask(owner("p2")));
 
         fixture.eventually(() -> fixture.renew(reader) == RenewalResult.RENEWED_CONTENDED);
@@ -258,8 +238,7 @@ public interface ReadWriteContract extends LockStoreContract {
     @Test
     default void readThatIsKeptOutlivesItsRelease() {
         LockStoreFixture fixture = fixture();
-        Owner reader = owner("p1");
-        fixture.askToRead(reader);
+        Owner reader = fixture.newReader("p1");
 
         assertThat(answer(fixture.store.release(fixture.key, reader, LEASE))).isEqualTo(ReleaseOutcome.RELEASED);
 
@@ -275,8 +254,7 @@ public interface ReadWriteContract extends LockStoreContract {
         if (fixture.has(LockCapability.HINTS)) {
             fixture.awaitListening(hints);
         }
-        Owner reader = owner("p1");
-        fixture.askToRead(reader);
+        Owner reader = fixture.newReader("p1");
         granted(fixture.askToRead(owner("p2")));
         long token = answer(fixture.store.inspect(fixture.key)).orElseThrow().firstToken();
 
@@ -293,8 +271,7 @@ public interface ReadWriteContract extends LockStoreContract {
     @Test
     default void manyReadersAreServed() {
         LockStoreFixture fixture = fixture();
-        Owner holder = owner("p0");
-        fixture.take(holder);
+        Owner holder = fixture.newHolder("p0");
         List<Owner> readers = IntStream.range(0, 150).mapToObj(i -> owner("p1")).toList();
         readers.forEach(reader -> busy(fixture.askToRead(reader)));
 

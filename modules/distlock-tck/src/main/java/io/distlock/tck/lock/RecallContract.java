@@ -21,8 +21,7 @@ public interface RecallContract extends HintsContract {
     default void holderIsNotifiedPromptly() {
         LockStoreFixture fixture = fixture();
         RecordedHints hints = fixture.listen("p1");
-        Owner holder = owner("p1");
-        fixture.take(holder);
+        Owner holder = fixture.newHolder("p1");
 
         busy(fixture.ask(owner("p2")));
 

@@ -13,20 +13,30 @@ public final class RecordedHints implements LockStoreListener {
 
     private final List<String> hints = new CopyOnWriteArrayList<>();
     private final AtomicInteger missed = new AtomicInteger();
+    private final Runnable afterEachCall;
+
+    /** Creates a listener that has no hints yet. */
+    public RecordedHints() {
+        this(() -> {});
+    }
+
+    RecordedHints(Runnable afterEachCall) {
+        this.afterEachCall = afterEachCall;
+    }
 
     @Override
     public void onOffered(LockKey key, Owner owner) {
-        hints.add("offered " + key + " " + owner.value());
+        add("offered", key, owner);
     }
 
     @Override
     public void onContended(LockKey key, Owner owner) {
-        hints.add("contended " + key + " " + owner.value());
+        add("contended", key, owner);
     }
 
     @Override
     public void onRevoked(LockKey key, Owner owner) {
-        hints.add("revoked " + key + " " + owner.value());
+        add("revoked", key, owner);
     }
 
     @Override
@@ -37,6 +47,7 @@ public final class RecordedHints implements LockStoreListener {
     @Override
     public void onHintsMissed() {
         missed.incrementAndGet();
+        afterEachCall.run();
     }
 
     /** Returns the hints in order of arrival, each as {@code kind key owner}. */
@@ -52,5 +63,10 @@ public final class RecordedHints implements LockStoreListener {
     /** Returns how often {@link #onHintsMissed} was called. */
     public int missed() {
         return missed.get();
+    }
+
+    private void add(String kind, LockKey key, Owner owner) {
+        hints.add(kind + " " + key + " " + owner.value());
+        afterEachCall.run();
     }
 }

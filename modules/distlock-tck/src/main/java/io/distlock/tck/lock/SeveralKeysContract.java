@@ -74,9 +74,8 @@ public interface SeveralKeysContract extends LockStoreContract {
         fixture.assume(LockCapability.FAIR);
         List<LockKey> keys = joinableKeys(2);
         fixture.key = keys.get(0);
-        Owner holder = owner("p1");
         Owner waiter = owner("p2");
-        fixture.take(holder);
+        Owner holder = fixture.newHolder("p1");
         assertThat(takeTogether(waiter, keys, true)).hasSize(1);
 
         fixture.release(holder);
@@ -92,8 +91,7 @@ public interface SeveralKeysContract extends LockStoreContract {
         Owner owner = owner("p1");
         takeTogether(owner, keys.subList(0, 2), false);
         fixture.key = keys.get(0);
-        Owner waiter = owner("p2");
-        busy(fixture.ask(waiter));
+        Owner waiter = fixture.newBlockedWriter("p2");
 
         List<ReleaseOutcome> outcomes = answer(fixture.store.releaseTogether(keys.stream()
                 .map(taken -> new GiveUp(taken, owner, Duration.ZERO))

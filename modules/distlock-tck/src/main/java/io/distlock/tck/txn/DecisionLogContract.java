@@ -90,8 +90,7 @@ public abstract class DecisionLogContract {
 
     @Test
     void commitMayBeRepeated() {
-        DecisionRecord commit = commitOf(newTransaction(), "stock");
-        await(coordinator.commit(commit));
+        DecisionRecord commit = committed("stock");
 
         assertThat(await(coordinator.commit(commit))).isEqualTo(new CommitResult.Decided(commit));
     }
@@ -193,8 +192,7 @@ public abstract class DecisionLogContract {
 
     @Test
     void closedCoordinatorIsFenced() {
-        DecisionRecord commit = commitOf(newTransaction(), "stock");
-        await(coordinator.commit(commit));
+        DecisionRecord commit = committed("stock");
 
         coordinator.close();
         await(recoverer.fence(incarnation.id()));
@@ -226,8 +224,7 @@ public abstract class DecisionLogContract {
 
     @Test
     void ownerWithDecisionsIsNotRetired() {
-        DecisionRecord commit = commitOf(newTransaction(), "stock");
-        await(coordinator.commit(commit));
+        DecisionRecord commit = committed("stock");
         await(recoverer.fence(incarnation.id()));
 
         assertThat(await(recoverer.retire(incarnation.id()))).isFalse();
@@ -239,8 +236,7 @@ public abstract class DecisionLogContract {
 
     @Test
     void branchThatAsksAfterRetirementRollsBack() {
-        DecisionRecord commit = commitOf(newTransaction(), "stock");
-        await(coordinator.commit(commit));
+        DecisionRecord commit = committed("stock");
         await(recoverer.fence(incarnation.id()));
         await(recoverer.collect(List.of(commit.transaction())));
         await(recoverer.retire(incarnation.id()));
@@ -255,8 +251,7 @@ public abstract class DecisionLogContract {
 
     @Test
     void commitBindsOnlyWhomItLists() {
-        DecisionRecord commit = commitOf(newTransaction(), "stock");
-        await(coordinator.commit(commit));
+        DecisionRecord commit = committed("stock");
 
         Resolution resolution = await(recoverer.abort(abortOf(commit.transaction())));
 
@@ -267,10 +262,8 @@ public abstract class DecisionLogContract {
 
     @Test
     void decisionsAreListedInPages() {
-        List<DecisionRecord> recorded = LongStream.range(0, 25)
-                .mapToObj(i -> commitOf(newTransaction(), "stock"))
-                .peek(commit -> await(coordinator.commit(commit)))
-                .toList();
+        List<DecisionRecord> recorded =
+                LongStream.range(0, 25).mapToObj(i -> committed("stock")).toList();
 
         List<DecisionRecord> listed = new ArrayList<>();
         Optional<String> cursor = Optional.empty();
@@ -298,7 +291,7 @@ public abstract class DecisionLogContract {
 
     @Test
     void decisionsOfOneOwnerAreNotThoseOfAnother() {
-        await(coordinator.commit(commitOf(newTransaction(), "stock")));
+        committed("stock");
         Incarnation other = await(recoverer.incarnation());
 
         assertThat(await(recoverer.decisions(other.id(), Optional.empty(), 10)).records())
@@ -310,10 +303,8 @@ public abstract class DecisionLogContract {
 
     @Test
     void collectedDecisionsAreGone() {
-        DecisionRecord commit = commitOf(newTransaction(), "stock");
-        DecisionRecord other = commitOf(newTransaction(), "stock");
-        await(coordinator.commit(commit));
-        await(coordinator.commit(other));
+        DecisionRecord commit = committed("stock");
+        DecisionRecord other = committed("stock");
 
         await(coordinator.collect(List.of(commit.transaction())));
         await(coordinator.collect(List.of(commit.transaction())));
@@ -324,8 +315,7 @@ public abstract class DecisionLogContract {
 
     @Test
     void heuristicIsNotedInTheRecord() {
-        DecisionRecord commit = commitOf(newTransaction(), "stock", "billing");
-        await(coordinator.commit(commit));
+        DecisionRecord commit = committed("stock", "billing");
         Heuristic heuristic = rolledBack(commit.branches().get(1));
 
         await(recoverer.note(heuristic, commit));
@@ -351,6 +341,12 @@ public abstract class DecisionLogContract {
 
     private TransactionId newTransaction() {
         return new TransactionId(incarnation.log(), incarnation.id(), sequence.incrementAndGet());
+    }
+
+    private DecisionRecord committed(String... participants) {
+        DecisionRecord commit = commitOf(newTransaction(), participants);
+        await(coordinator.commit(commit));
+        return commit;
     }
 
     private Optional<Owner> owner(String id) {

@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -154,10 +153,7 @@ public abstract class TransactionParticipantContract {
         BranchId branch = newBranch();
         other().rollback(branch);
 
-        attempt(() -> {
-            work(branch);
-            return null;
-        });
+        attempt(() -> work(branch));
 
         assertNoPromise(branch);
         assertThat(isCommitted(branch)).isFalse();
@@ -181,10 +177,7 @@ public abstract class TransactionParticipantContract {
         BranchId branch = prepared();
         first().commit(branch);
 
-        attempt(() -> {
-            first().rollback(branch);
-            return null;
-        });
+        attempt(() -> first().rollback(branch));
 
         assertThat(isCommitted(branch)).isTrue();
         assertThat(first().status(branch)).isNotIn(BranchStatus.PREPARED, BranchStatus.ROLLED_BACK);
@@ -322,12 +315,7 @@ public abstract class TransactionParticipantContract {
         for (int round = 0; round < RIVALS_ROUNDS; round++) {
             BranchId branch = newBranch();
 
-            atOnce(
-                    () -> attempt(() -> {
-                        work(branch);
-                        return null;
-                    }),
-                    () -> untilItSucceeds(() -> other().rollback(branch)));
+            atOnce(() -> attempt(() -> work(branch)), () -> untilItSucceeds(() -> other().rollback(branch)));
 
             assertNoPromise(branch);
             assertThat(isCommitted(branch)).isFalse();
@@ -368,9 +356,9 @@ public abstract class TransactionParticipantContract {
     }
 
     /** Ends normally or with an exception: both are allowed. */
-    private static void attempt(Callable<?> call) {
+    private static void attempt(Step step) {
         try {
-            call.call();
+            step.run();
         } catch (Exception allowed) {
             assertThat(allowed).isNotNull();
         }
@@ -394,8 +382,14 @@ public abstract class TransactionParticipantContract {
         CountDownLatch start = new CountDownLatch(1);
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
-            List<Future<?>> rivals = List.of(
-                    threads.submit(() -> startTogether(start, one)), threads.submit(() -> startTogether(start, two)));
+            List<Future<?>> rivals = new ArrayList<>();
+            for (Runnable rival : List.of(one, two)) {
+                rivals.add(threads.submit(() -> {
+                    start.await();
+                    rival.run();
+                    return null;
+                }));
+            }
             start.countDown();
             for (Future<?> rival : rivals) {
                 rival.get(SECONDS_MAX, TimeUnit.SECONDS);
@@ -403,15 +397,6 @@ public abstract class TransactionParticipantContract {
         } finally {
             threads.shutdownNow();
         }
-    }
-
-    private static void startTogether(CountDownLatch start, Runnable rival) {
-        try {
-            start.await();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
-        rival.run();
     }
 
     private interface Step {
