@@ -3,7 +3,6 @@ package io.distlock.lock.redis;
 import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
-import io.distlock.lock.redis.LuaScript.ScriptCall;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
@@ -79,15 +78,11 @@ final class LocksTogether {
 
     private CompletionStage<List<AcquireResult>> acquireAtOnce(List<AcquireCommand> commands) {
         CallName name = nameOf("acquire", commands.get(0).key(), commands.size());
-        ScriptCall<List<AcquireResult>> script = scripts.acquireTogether(commands);
+        CompletableFuture<List<AcquireResult>> result = replicas.run(
+                name, scripts.acquireTogether(commands), answers -> answers.get(0) instanceof AcquireResult.Granted);
         if (!replicas.isOn()) {
-            return calls.run(name, script);
+            return result;
         }
-        CompletableFuture<List<AcquireResult>> result =
-                calls.run(name, replicas.extraTime(), call -> replicas.run(call, script)
-                        .thenCompose(confirmed -> confirmed.reply().get(0) instanceof AcquireResult.Granted
-                                ? confirmed.whenReplicated(name)
-                                : CompletableFuture.completedFuture(confirmed.reply())));
         // grants that too few replicas have are not answered, so nobody would release them
         return result.whenComplete((answers, failure) -> {
             if (failure != null && !RedisFailures.isCrossSlot(failure)) {

@@ -3,7 +3,6 @@ package io.distlock.lock.redis;
 import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
-import io.distlock.lock.redis.LuaScript.ScriptCall;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
@@ -78,10 +77,10 @@ public final class RedisLockStore implements LockStore {
         this.connections = connections;
         this.keySpace = new KeySpace(options.keyPrefix());
         this.calls = new RedisCalls(connections, options.commandTimeout());
-        this.replicas = new ReplicaWait(connections, options.replicaPolicy(), System::nanoTime);
+        this.replicas = new ReplicaWait(connections, calls, options.replicaPolicy(), System::nanoTime);
         this.scripts = new LockScripts(keySpace, options.tokenMargin(), offer);
         this.together = new LocksTogether(this, connections, keySpace, scripts, calls, replicas);
-        this.renewals = new Renewals(connections, keySpace, scripts, calls, replicas);
+        this.renewals = new Renewals(connections, keySpace, scripts, replicas);
         this.listing = new LockListing(connections, keySpace, scripts);
         this.versions = new RedisVersionStore(calls, new VersionScripts(keySpace, options.tokenMargin()), replicas);
         this.warnings = new ServerWarnings(connections, calls, scripts);
@@ -149,15 +148,11 @@ public final class RedisLockStore implements LockStore {
 
     private CompletionStage<AcquireResult> acquireOne(AcquireCommand command) {
         CallName name = CallName.of("acquire", command.key());
-        ScriptCall<AcquireResult> script = scripts.acquire(command);
-        if (!replicas.isOn()) {
-            return calls.run(name, script);
-        }
         CompletableFuture<AcquireResult> result =
-                calls.run(name, replicas.extraTime(), call -> replicas.run(call, script)
-                        .thenCompose(confirmed -> confirmed.reply() instanceof AcquireResult.Granted
-                                ? confirmed.whenReplicated(name)
-                                : CompletableFuture.completedFuture(confirmed.reply())));
+                replicas.run(name, scripts.acquire(command), answer -> answer instanceof AcquireResult.Granted);
+        if (!replicas.isOn()) {
+            return result;
+        }
         // a grant that too few replicas have is not answered, so nobody would release it
         return result.whenComplete((answer, failure) -> {
             if (failure != null) {

@@ -1,7 +1,6 @@
 package io.distlock.lock.redis;
 
 import io.distlock.lock.LockKey;
-import io.distlock.lock.redis.LuaScript.ScriptCall;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.MarkResult;
 import io.distlock.lock.spi.Owner;
@@ -40,12 +39,7 @@ final class RedisVersionStore implements VersionStore {
     /** Where replicas are to confirm a grant, they are to confirm a mark too: a lost one lets a second committer in. */
     @Override
     public CompletionStage<MarkResult> mark(LockKey key, long expected, Owner owner, Duration lease) {
-        CallName name = nameOf("mark", key);
-        ScriptCall<MarkResult> script = scripts.mark(key, expected, owner, lease);
-        return replicas.isOn()
-                ? calls.run(name, replicas.extraTime(), call -> replicas.run(call, script)
-                        .thenCompose(confirmed -> confirmed.whenReplicated(name)))
-                : calls.run(name, script);
+        return replicas.run(nameOf("mark", key), scripts.mark(key, expected, owner, lease), result -> true);
     }
 
     @Override

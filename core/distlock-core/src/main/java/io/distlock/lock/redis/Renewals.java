@@ -1,6 +1,5 @@
 package io.distlock.lock.redis;
 
-import io.distlock.lock.redis.LuaScript.ScriptCall;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.Renewal;
 import io.distlock.lock.spi.RenewalResult;
@@ -18,19 +17,12 @@ final class Renewals {
     private final RedisConnections connections;
     private final KeySpace keySpace;
     private final LockScripts scripts;
-    private final RedisCalls calls;
     private final ReplicaWait replicas;
 
-    Renewals(
-            RedisConnections connections,
-            KeySpace keySpace,
-            LockScripts scripts,
-            RedisCalls calls,
-            ReplicaWait replicas) {
+    Renewals(RedisConnections connections, KeySpace keySpace, LockScripts scripts, ReplicaWait replicas) {
         this.connections = connections;
         this.keySpace = keySpace;
         this.scripts = scripts;
-        this.calls = calls;
         this.replicas = replicas;
     }
 
@@ -63,11 +55,7 @@ final class Renewals {
 
     private CompletionStage<List<RenewalResult>> renew(List<Renewal> group) {
         CallName name = new CallName("renewal", group.size() + " locks");
-        ScriptCall<List<RenewalResult>> script = scripts.renew(group);
-        CompletableFuture<List<RenewalResult>> renewed = replicas.isOn()
-                ? calls.run(name, replicas.extraTime(), call -> replicas.run(call, script)
-                        .thenCompose(confirmed -> confirmed.whenReplicated(name)))
-                : calls.run(name, script);
+        CompletableFuture<List<RenewalResult>> renewed = replicas.run(name, scripts.renew(group), results -> true);
         return renewed.exceptionallyCompose(failure -> RedisFailures.isCrossSlot(failure) && fallsApart(group)
                 ? run(group)
                 : CompletableFuture.failedFuture(failure));

@@ -33,9 +33,6 @@ final class ReplicaCount {
         if (policy instanceof ReplicaPolicy.AtLeast atLeast) {
             return CompletableFuture.completedFuture(atLeast.replicas());
         }
-        if (policy instanceof ReplicaPolicy.None) {
-            return CompletableFuture.completedFuture(0);
-        }
         long now = nanoTime.getAsLong();
         long before = refreshedAt.get();
         boolean unknown = largest.get() == UNKNOWN;

@@ -4,11 +4,11 @@ import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.LuaScript.ScriptCall;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** Sends a script with a {@code WAIT} right behind it on the same connection, and waits until enough replicas have what it wrote. */
 final class ReplicaWait {
@@ -16,11 +16,13 @@ final class ReplicaWait {
     private static final CompletionStage<Long> NO_ACKS = CompletableFuture.completedFuture(0L);
 
     private final RedisConnections connections;
+    private final RedisCalls calls;
     private final ReplicaPolicy policy;
     private final ReplicaCount count;
 
-    ReplicaWait(RedisConnections connections, ReplicaPolicy policy, LongSupplier nanoTime) {
+    ReplicaWait(RedisConnections connections, RedisCalls calls, ReplicaPolicy policy, LongSupplier nanoTime) {
         this.connections = connections;
+        this.calls = calls;
         this.policy = policy;
         this.count = new ReplicaCount(policy, nanoTime);
     }
@@ -29,12 +31,22 @@ final class ReplicaWait {
         return !(policy instanceof ReplicaPolicy.None);
     }
 
-    /** What {@link #run} may take beyond the script itself. */
-    Duration extraTime() {
-        return policy.timeout();
+    /**
+     * Runs one script, and waits for the replicas if the policy requires it. Their timeout extends that of the call.
+     *
+     * @param needsReplicas selects the replies that are returned only after enough replicas have the write
+     */
+    <R> CompletableFuture<R> run(CallName name, ScriptCall<R> script, Predicate<R> needsReplicas) {
+        if (!isOn()) {
+            return calls.run(name, script);
+        }
+        return calls.run(name, policy.timeout(), call -> sendToMaster(call, script)
+                .thenCompose(confirmed -> needsReplicas.test(confirmed.reply())
+                        ? confirmed.whenReplicated(name)
+                        : CompletableFuture.completedFuture(confirmed.reply())));
     }
 
-    <R> CompletionStage<Confirmed<R>> run(RedisCalls.Call<?> call, ScriptCall<R> script) {
+    private <R> CompletionStage<Confirmed<R>> sendToMaster(RedisCalls.Call<?> call, ScriptCall<R> script) {
         CompletionStage<Confirmed<R>> first = send(call, script);
         return first.exceptionallyCompose(failure -> RedisFailures.hasCode(failure, "MOVED")
                 ? connections.refresh().thenCompose(done -> send(call, script))
@@ -52,9 +64,6 @@ final class ReplicaWait {
     }
 
     private CompletionStage<Long> waitFor(RedisCalls.Call<?> call, NodeConnection master, int needed) {
-        if (needed == 0) {
-            return NO_ACKS;
-        }
         return call.track(
                 master,
                 master.commands().waitForReplication(needed, policy.timeout().toMillis()));
@@ -65,7 +74,7 @@ final class ReplicaWait {
      *
      * @param acks completes later than the reply
      */
-    record Confirmed<R>(R reply, int needed, CompletionStage<Long> acks) {
+    private record Confirmed<R>(R reply, int needed, CompletionStage<Long> acks) {
 
         /** The reply, once enough replicas have it. */
         CompletionStage<R> whenReplicated(CallName name) {
