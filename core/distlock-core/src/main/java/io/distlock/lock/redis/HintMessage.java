@@ -1,20 +1,14 @@
 package io.distlock.lock.redis;
 
 import io.distlock.lock.LockKey;
-import io.distlock.lock.spi.LockStoreListener;
+import io.distlock.lock.rules.Hint;
 import io.distlock.lock.spi.Owner;
 import java.util.Optional;
 
 /** One hint as the scripts publish it: {@code kind|lock id|owner}. */
-record HintMessage(Kind kind, LockKey key, Owner owner) {
+record HintMessage(Hint kind, LockKey key, Owner owner) {
 
     private static final int PARTS = 3;
-
-    enum Kind {
-        OFFERED,
-        CONTENDED,
-        REVOKED
-    }
 
     /** Empty if the text is none: everybody who may publish can write to the channel. */
     static Optional<HintMessage> parse(String text) {
@@ -29,19 +23,11 @@ record HintMessage(Kind kind, LockKey key, Owner owner) {
         }
     }
 
-    void deliverTo(LockStoreListener listener) {
-        switch (kind) {
-            case OFFERED -> listener.onOffered(key, owner);
-            case CONTENDED -> listener.onContended(key, owner);
-            case REVOKED -> listener.onRevoked(key, owner);
-        }
-    }
-
-    private static Optional<Kind> kind(String text) {
+    private static Optional<Hint> kind(String text) {
         return switch (text) {
-            case "offered" -> Optional.of(Kind.OFFERED);
-            case "contended" -> Optional.of(Kind.CONTENDED);
-            case "revoked" -> Optional.of(Kind.REVOKED);
+            case "offered" -> Optional.of(Hint.OFFERED);
+            case "contended" -> Optional.of(Hint.CONTENDED);
+            case "revoked" -> Optional.of(Hint.REVOKED);
             default -> Optional.empty();
         };
     }

@@ -65,7 +65,7 @@ final class HintSubscription implements Subscription.Subscriber {
     public void onMessage(String from, String text) {
         HintMessage.parse(text)
                 .ifPresentOrElse(
-                        hint -> tell(() -> hint.deliverTo(listener)),
+                        hint -> tell(() -> hint.kind().tell(listener, hint.key(), hint.owner())),
                         () -> log.debug("Ignored an unrecognized message on channel {}", channel));
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.LuaScript.ScriptCall;
+import io.distlock.lock.rules.Hint;
 import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.GiveUp;
 import io.distlock.lock.spi.Owner;
@@ -59,7 +60,7 @@ class FormatsOnRedisTests {
 
         Seeds.first(300).run(simulation -> {
             RandomText random = new RandomText(simulation.random(), "|.:");
-            HintMessage.Kind[] kinds = HintMessage.Kind.values();
+            Hint[] kinds = Hint.values();
 
             checker.check(
                     random,

@@ -3,6 +3,7 @@ package io.distlock.lock.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.lock.LockKey;
+import io.distlock.lock.rules.Hint;
 import io.distlock.lock.spi.Owner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,8 +14,7 @@ class HintMessageTests {
     @Test
     void hintIsRead() {
         assertThat(HintMessage.parse("contended|stock:sku-1|p1.g1"))
-                .contains(new HintMessage(
-                        HintMessage.Kind.CONTENDED, LockKey.of("stock", "sku-1"), new Owner("p1", "g1")));
+                .contains(new HintMessage(Hint.CONTENDED, LockKey.of("stock", "sku-1"), new Owner("p1", "g1")));
     }
 
     @ParameterizedTest
