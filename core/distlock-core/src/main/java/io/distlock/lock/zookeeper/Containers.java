@@ -1,6 +1,5 @@
 package io.distlock.lock.zookeeper;
 
-import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
 import io.distlock.zookeeper.RootNodes;
@@ -11,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.apache.zookeeper.KeeperException.Code;
+import java.util.function.Supplier;
 import org.apache.zookeeper.data.ACL;
 
 /**
@@ -80,31 +79,23 @@ final class Containers {
     }
 
     /** Sends what needs the root, and makes that if it is missing. */
-    private <T> CompletionStage<T> belowRoot(Session session, Request<T> request, int rounds) {
-        return Stages.flat(request.send().handle((value, failure) -> {
-            if (!ZooKeeperFailures.is(failure, Code.NONODE)) {
-                return failure == null
-                        ? CompletableFuture.completedStage(value)
-                        : CompletableFuture.<T>failedStage(failure);
-            }
+    private <T> CompletionStage<T> belowRoot(Session session, Supplier<CompletionStage<T>> request, int rounds) {
+        return ZooKeeperFailures.thenOrIfMissing(request.get(), CompletableFuture::completedStage, () -> {
             if (rounds == 0) {
                 throw new LockStoreException("The containers below '%s' were removed %d times while they were made"
                         .formatted(paths.root(), ROUNDS_MAX));
             }
             return makeRoot(session).thenCompose(made -> belowRoot(session, request, rounds - 1));
-        }));
+        });
     }
 
     /** Lacks a node for good only if that is the chroot; any other one has just been removed, and is made in the next round. */
     private CompletionStage<?> makeRoot(Session session) {
         acl = Optional.empty();
-        return Stages.flat(connection
-                .createRoot(paths.root(), executor)
-                .handle((made, failure) -> ZooKeeperFailures.is(failure, Code.NONODE)
-                        ? session.stat("/").thenApply(top -> paths.root())
-                        : failure == null
-                                ? CompletableFuture.completedStage(made)
-                                : CompletableFuture.<String>failedStage(failure)));
+        return ZooKeeperFailures.thenOrIfMissing(
+                connection.createRoot(paths.root(), executor),
+                CompletableFuture::completedStage,
+                () -> session.stat("/").thenApply(top -> paths.root()));
     }
 
     private List<ACL> remember(List<ACL> list) {
@@ -116,10 +107,5 @@ final class Containers {
         connection.checkRoot(paths.root(), list);
         acl = Optional.of(List.copyOf(list));
         return list;
-    }
-
-    private interface Request<T> {
-
-        CompletionStage<T> send();
     }
 }

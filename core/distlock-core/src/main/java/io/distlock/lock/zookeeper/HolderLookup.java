@@ -59,27 +59,22 @@ final class HolderLookup {
 
     private static CompletionStage<Optional<Head>> head(Session session, String queuePath, int rounds) {
         requireRounds(queuePath, rounds);
-        return Stages.flat(session.children(queuePath, null).handle((children, failure) -> {
-            if (ZooKeeperFailures.is(failure, Code.NONODE)) {
-                return CompletableFuture.completedStage(Optional.<Head>empty());
-            }
-            if (failure != null) {
-                return CompletableFuture.<Optional<Head>>failedStage(failure);
-            }
-            LockQueue queue = LockQueue.of(children);
-            if (queue.isEmpty()) {
-                return CompletableFuture.completedStage(Optional.<Head>empty());
-            }
-            String path = queuePath + "/" + queue.at(0).text();
-            return Stages.flat(session.data(path).handle((data, unread) -> {
-                if (ZooKeeperFailures.is(unread, Code.NONODE)) {
-                    return head(session, queuePath, rounds - 1);
-                }
-                return unread == null
-                        ? CompletableFuture.completedStage(Optional.of(read(path, data, queue)))
-                        : CompletableFuture.<Optional<Head>>failedStage(unread);
-            }));
-        }));
+        return ZooKeeperFailures.thenOrIfMissing(
+                session.children(queuePath, null),
+                children -> headOf(session, queuePath, LockQueue.of(children), rounds),
+                () -> CompletableFuture.completedStage(Optional.empty()));
+    }
+
+    private static CompletionStage<Optional<Head>> headOf(
+            Session session, String queuePath, LockQueue queue, int rounds) {
+        if (queue.isEmpty()) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        String path = queuePath + "/" + queue.at(0).text();
+        return ZooKeeperFailures.thenOrIfMissing(
+                session.data(path),
+                data -> CompletableFuture.completedStage(Optional.of(read(path, data, queue))),
+                () -> head(session, queuePath, rounds - 1));
     }
 
     private static CompletionStage<ReleaseOutcome> evict(

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
-import org.apache.zookeeper.KeeperException.Code;
 
 /**
  * Reads one page of the locks: walks names, buckets and locks in their order, from the cursor on. The requests follow each other,
@@ -165,16 +164,10 @@ final class LockListing {
 
     private CompletionStage<List<String>> list(String path) {
         listings++;
-        return session.children(path, null)
-                .handle((children, failure) -> {
-                    if (ZooKeeperFailures.is(failure, Code.NONODE)) {
-                        return CompletableFuture.completedStage(List.<String>of());
-                    }
-                    return failure == null
-                            ? CompletableFuture.completedStage(
-                                    children.names().stream().sorted().toList())
-                            : CompletableFuture.<List<String>>failedStage(failure);
-                })
-                .thenCompose(stage -> stage);
+        return ZooKeeperFailures.thenOrIfMissing(
+                session.children(path, null),
+                children -> CompletableFuture.completedStage(
+                        children.names().stream().sorted().toList()),
+                () -> CompletableFuture.completedStage(List.of()));
     }
 }

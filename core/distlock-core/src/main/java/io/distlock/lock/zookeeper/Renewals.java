@@ -50,16 +50,10 @@ record Renewals(LockNodes nodes, SignsOfLife signs, LongSupplier nanoTime) {
                 .thenAccept(confirmed -> requireSigns(session, sentNanos));
         CompletableFuture<?> looks = CompletableFuture.allOf(
                 granted.stream().map(grant -> grant.look(session)).toArray(CompletableFuture[]::new));
-        return confirmation
-                .handle((confirmed, failure) -> {
-                    if (failure == null) {
-                        return looks.handle((looked, ignored) -> granted);
-                    }
-                    return ZooKeeperFailures.is(failure, Code.NONODE)
-                            ? existing(session, granted).thenCompose(left -> confirm(session, left, rounds - 1))
-                            : CompletableFuture.<List<Held>>failedStage(failure);
-                })
-                .thenCompose(stage -> stage);
+        return ZooKeeperFailures.thenOrIfMissing(
+                confirmation,
+                confirmed -> looks.handle((looked, ignored) -> granted),
+                () -> existing(session, granted).thenCompose(left -> confirm(session, left, rounds - 1)));
     }
 
     private void requireSigns(Session session, long sentNanos) {

@@ -92,15 +92,11 @@ final class VersionReads {
             if (marks.isOver(mark.owner())) {
                 return marks.end(session, key, mark.owner()).thenCompose(ended -> look(rounds - 1));
             }
-            return Stages.flat(session.stat(marks.path(key, mark.owner())).handle((there, failure) -> {
-                if (failure == null) {
-                    return CompletableFuture.completedStage(
-                            new VersionReading.Committing(Duration.ofMillis(mark.leaseMillis())));
-                }
-                return ZooKeeperFailures.is(failure, Code.NONODE)
-                        ? passBy(reader, state, rounds)
-                        : CompletableFuture.<VersionReading>failedStage(failure);
-            }));
+            return ZooKeeperFailures.thenOrIfMissing(
+                    session.stat(marks.path(key, mark.owner())),
+                    there -> CompletableFuture.completedStage(
+                            new VersionReading.Committing(Duration.ofMillis(mark.leaseMillis()))),
+                    () -> passBy(reader, state, rounds));
         }
 
         /** The session of the committer has ended. */

@@ -7,6 +7,10 @@ import io.distlock.lock.zookeeper.ZooKeeperCalls.CallName;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -54,6 +58,17 @@ final class ZooKeeperFailures {
 
     static boolean is(@Nullable Throwable failure, Code code) {
         return failure != null && Stages.cause(failure) instanceof KeeperException keeper && keeper.code() == code;
+    }
+
+    /** Continues with the response to a request, or with the alternative if its node is missing. Other failures propagate. */
+    static <T, R> CompletionStage<R> thenOrIfMissing(
+            CompletionStage<T> request, Function<T, CompletionStage<R>> then, Supplier<CompletionStage<R>> ifMissing) {
+        return Stages.flat(request.handle((response, failure) -> {
+            if (failure == null) {
+                return then.apply(response);
+            }
+            return is(failure, Code.NONODE) ? ifMissing.get() : CompletableFuture.<R>failedStage(failure);
+        }));
     }
 
     static boolean isThrottled(Throwable failure) {
