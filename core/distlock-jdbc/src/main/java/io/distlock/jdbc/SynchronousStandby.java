@@ -3,7 +3,6 @@ package io.distlock.jdbc;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
@@ -69,16 +68,12 @@ public final class SynchronousStandby {
         if (hasReportedHiding.get() || !isPostgres(connection)) {
             return;
         }
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(
-                        "SELECT " + IS_CONFIGURED + " AND current_setting('client_min_messages', true) = 'error'"
-                                + ReplicaCheck.ROUTED_AS_WRITE)) {
-            if (row.next() && row.getBoolean(1) && !hasReportedHiding.getAndSet(true)) {
-                logger.log(
-                        Level.WARNING,
-                        "client_min_messages=error hides that a commit's wait for the synchronous standby was cancelled, so a failover"
-                                + " can split a transaction. Set it to warning for the role of the application");
-            }
+        String query = "SELECT " + IS_CONFIGURED + " AND current_setting('client_min_messages', true) = 'error'";
+        if (Sql.isTrue(connection, query + ReplicaCheck.ROUTED_AS_WRITE) && !hasReportedHiding.getAndSet(true)) {
+            logger.log(
+                    Level.WARNING,
+                    "client_min_messages=error hides that a commit's wait for the synchronous standby was cancelled, so a failover"
+                            + " can split a transaction. Set it to warning for the role of the application");
         }
     }
 

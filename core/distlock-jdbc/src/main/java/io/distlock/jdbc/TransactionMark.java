@@ -28,7 +28,8 @@ public final class TransactionMark {
 
     /** Marks the open transaction, before any work in it. A transaction has at most one mark at a time. */
     public static TransactionMark set(Connection connection) throws SQLException {
-        return isNeeded(connection) ? new TransactionMark(connection.setSavepoint(NAME)) : NONE;
+        boolean isNeeded = SqlDialect.platformOf(connection).equals("mysql");
+        return isNeeded ? new TransactionMark(connection.setSavepoint(NAME)) : NONE;
     }
 
     /**
@@ -50,14 +51,6 @@ public final class TransactionMark {
                             + " that commits, such as CREATE TABLE or a procedure with its own transaction. Changes committed that way remain: "
                     : "The database session was closed or failed before the commit, so the transaction rolls back: ";
             throw new SQLException(reason + e.getMessage(), "40000", e);
-        }
-    }
-
-    private static boolean isNeeded(Connection connection) throws SQLException {
-        try {
-            return SqlDialect.of(connection).platform().equals("mysql");
-        } catch (UnsupportedDatabaseException e) {
-            return false;
         }
     }
 }

@@ -7,6 +7,7 @@ import io.distlock.consensus.paxos.Reply.Cause;
 import io.distlock.consensus.paxos.Reply.Refused;
 import io.distlock.consensus.paxos.Request;
 import io.distlock.consensus.spi.AcceptorNode;
+import io.distlock.diagnostics.CauseChain;
 import io.distlock.diagnostics.Problems;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisNoScriptException;
@@ -47,8 +48,6 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class RedisAcceptorNode implements AcceptorNode {
-
-    private static final int CAUSES_MAX = 20;
 
     private final ServerLink link;
     private final RedisAcceptorOptions options;
@@ -175,10 +174,7 @@ public final class RedisAcceptorNode implements AcceptorNode {
         if (cause instanceof ConsensusException known) {
             return known;
         }
-        Throwable root = cause;
-        for (int depth = 0; depth < CAUSES_MAX && root.getCause() != null; depth++) {
-            root = root.getCause();
-        }
+        Throwable root = CauseChain.rootOf(cause);
         return new ConsensusException(
                 root == cause
                         ? "Redis %s failed: %s".formatted(name(), cause.getMessage())

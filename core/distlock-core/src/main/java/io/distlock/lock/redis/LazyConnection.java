@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockStoreException;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.api.StatefulConnection;
@@ -106,12 +107,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
 
     private void open(Opening<C> fresh) {
         nextAttemptNanos = System.nanoTime() + ATTEMPT_INTERVAL_NANOS;
-        CompletionStage<C> opening;
-        try {
-            opening = closed ? CompletableFuture.failedFuture(storeClosed()) : opener.get();
-        } catch (RuntimeException e) {
-            opening = CompletableFuture.failedFuture(e);
-        }
+        CompletionStage<C> opening = closed ? CompletableFuture.failedFuture(storeClosed()) : Stages.start(opener);
         opening.whenComplete((connection, failure) -> {
             if (failure != null) {
                 fresh.fail(failure);
@@ -213,14 +209,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
                         return;
                     }
                 }
-                CompletableFuture<C> place = next;
-                result.whenComplete((connection, failure) -> {
-                    if (failure != null) {
-                        place.completeExceptionally(failure);
-                    } else {
-                        place.complete(connection);
-                    }
-                });
+                result.whenComplete(Stages.completing(next));
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.distlock.lock.redis;
 
 import io.distlock.concurrent.Stages;
+import io.distlock.lock.LockKey;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
 import io.distlock.lock.spi.LockPage;
 import io.distlock.lock.spi.LockRecord;
@@ -54,15 +55,11 @@ record LockListing(RedisConnections connections, KeySpace keySpace, LockScripts 
     private CompletionStage<Void> inspectAll(Page page, KeyScanCursor<String> keys) {
         List<String> names = keys.getKeys();
         page.isSparse = names.isEmpty() && !keys.isFinished(); // the next master may be full of locks
-        List<CompletableFuture<Optional<LockRecord>>> found = names.stream()
+        List<LockKey> locks = names.stream()
                 .flatMap(name -> keySpace.parseRecord(name).stream())
-                .map(key -> page.call
-                        .send(scripts.inspect(key))
-                        .exceptionally(LockListing::ifForeign)
-                        .toCompletableFuture())
                 .toList();
-        return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
-                .thenRun(() -> found.forEach(lock -> lock.join().ifPresent(page.locks::add)));
+        return Stages.all(locks, key -> page.call.send(scripts.inspect(key)).exceptionally(LockListing::ifForeign))
+                .thenAccept(found -> found.forEach(lock -> lock.ifPresent(page.locks::add)));
     }
 
     /** A key of another program under our prefix is no lock. */

@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.redis.LuaScript.ScriptCall;
 import io.distlock.lock.redis.RedisCalls.Call;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
@@ -16,13 +17,7 @@ record QueuedScript(Call<?> call, ScriptCall<?> script, Runnable behind, Complet
     /** Sends the script in a command of its own, unless its call has timed out, and returns {@link #reply()}. */
     CompletableFuture<Object> sendAlone(NodeConnection node) {
         try {
-            call.sendNow(node, script, behind).whenComplete((value, failure) -> {
-                if (failure == null) {
-                    reply.complete(value);
-                } else {
-                    reply.completeExceptionally(failure);
-                }
-            });
+            call.sendNow(node, script, behind).whenComplete(Stages.completing(reply));
         } catch (RuntimeException e) {
             reply.completeExceptionally(e);
         }

@@ -2,6 +2,7 @@ package io.distlock.lock.redis;
 
 import static io.distlock.diagnostics.catalog.LockProblem.EVICTING_REDIS;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.RedisCalls.CallName;
@@ -86,16 +87,14 @@ final class ServerWarnings {
     }
 
     private CompletionStage<List<String>> ofServers(RedisCalls.Call<?> call) {
-        return connections.masters().thenCompose(masters -> {
-            List<CompletableFuture<Map<String, String>>> infos = masters.stream()
-                    .map(master -> connections.master(master).thenCompose(node -> {
-                        call.requireTime();
-                        return call.track(node, node.commands().info()).thenApply(ServerWarnings::parse);
-                    }))
-                    .toList();
-            return CompletableFuture.allOf(infos.toArray(CompletableFuture[]::new))
-                    .thenApply(done ->
-                            check(infos.stream().map(CompletableFuture::join).toList()));
+        return connections.masters().thenCompose(masters -> Stages.all(masters, master -> info(call, master))
+                .thenApply(this::check));
+    }
+
+    private CompletionStage<Map<String, String>> info(RedisCalls.Call<?> call, String master) {
+        return connections.master(master).thenCompose(node -> {
+            call.requireTime();
+            return call.track(node, node.commands().info()).thenApply(ServerWarnings::parse);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.lock.zookeeper;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
 import java.time.Duration;
 import java.util.List;
@@ -49,13 +50,7 @@ final class ReaderNode {
 
     /** Sends the creation. To be called once. */
     void create(List<ACL> acl) {
-        session.createEphemeral(path, acl).whenComplete((made, failure) -> {
-            if (failure == null) {
-                created.complete(made);
-            } else {
-                created.completeExceptionally(failure);
-            }
-        });
+        session.createEphemeral(path, acl).whenComplete(Stages.completing(created));
     }
 
     CompletableFuture<String> created() {

@@ -1,5 +1,6 @@
 package io.distlock.lock.zookeeper;
 
+import io.distlock.concurrent.Stages;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
@@ -47,13 +48,7 @@ final class SerialTasks {
     }
 
     private <T> void start(Supplier<CompletionStage<T>> task, CompletableFuture<T> result) {
-        CompletionStage<T> running;
-        try {
-            running = task.get();
-        } catch (RuntimeException e) {
-            running = CompletableFuture.failedFuture(e);
-        }
-        running.whenComplete((value, failure) -> {
+        Stages.start(task).whenComplete((value, failure) -> {
             retireIfIdle();
             end(result, value, failure);
         });
