@@ -7,7 +7,6 @@ import io.distlock.consensus.RegisterKey;
 import io.distlock.consensus.RegisterResult;
 import io.distlock.consensus.RegisterResult.NotApplied;
 import io.distlock.consensus.RegisterResult.Reason;
-import io.distlock.consensus.RequestId;
 import io.distlock.consensus.paxos.Change;
 import io.distlock.consensus.paxos.Configuration;
 import io.distlock.consensus.spi.AcceptorNode;
@@ -32,8 +31,7 @@ public final class GroupRegister extends RegisterCalls implements AutoCloseable 
     private final PaxosOptions options;
     private final PaxosRuntime runtime;
     private final PaxosCluster cluster;
-    private final RequestIds requests;
-    private final Register direct = new Direct();
+    private final Register direct = runningWith((key, change) -> use(register -> register.runDirectly(key, change)));
     private @Nullable CompletableFuture<PaxosRegister> found;
     private boolean closed;
 
@@ -43,11 +41,11 @@ public final class GroupRegister extends RegisterCalls implements AutoCloseable 
      * @param nodes by seat; they stay the caller's to close, after the register
      */
     public GroupRegister(String name, List<AcceptorNode> nodes, PaxosOptions options, PaxosRuntime runtime) {
+        super(new RequestIds(runtime));
         this.nodes = List.copyOf(nodes);
         this.options = options;
         this.runtime = runtime;
         this.cluster = new PaxosCluster(name, nodes, options, runtime);
-        this.requests = new RequestIds(runtime);
     }
 
     @Override
@@ -88,11 +86,6 @@ public final class GroupRegister extends RegisterCalls implements AutoCloseable 
     @Override
     CompletionStage<RegisterResult> run(RegisterKey key, Change change) {
         return use(register -> register.run(key, change));
-    }
-
-    @Override
-    RequestId newRequest() {
-        return requests.next();
     }
 
     private CompletionStage<RegisterResult> use(Function<PaxosRegister, CompletionStage<RegisterResult>> operation) {
@@ -162,25 +155,6 @@ public final class GroupRegister extends RegisterCalls implements AutoCloseable 
     private static void close(@Nullable CompletableFuture<PaxosRegister> known) {
         if (known != null) {
             known.thenAccept(PaxosRegister::close);
-        }
-    }
-
-    /** Its stages complete where the answer was taken in. */
-    private final class Direct extends RegisterCalls {
-
-        @Override
-        CompletionStage<RegisterResult> run(RegisterKey key, Change change) {
-            return use(register -> register.runDirectly(key, change));
-        }
-
-        @Override
-        RequestId newRequest() {
-            return GroupRegister.this.newRequest();
-        }
-
-        @Override
-        public Register direct() {
-            return this;
         }
     }
 

@@ -67,7 +67,7 @@ public record GroupStatus(String group, Optional<Configuration> configuration, L
                 .collect(Collectors.joining("; "));
     }
 
-    private long count(Standing standing) {
+    long count(Standing standing) {
         return acceptors.stream()
                 .filter(acceptor -> acceptor.standing() == standing)
                 .count();

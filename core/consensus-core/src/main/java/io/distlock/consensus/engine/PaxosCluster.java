@@ -51,10 +51,10 @@ public final class PaxosCluster {
      */
     public CompletionStage<Configuration> bootstrap() {
         return inspectUntil(
-                        status -> stands(status, Standing.AWAY).isEmpty(),
+                        status -> status.count(Standing.AWAY) == 0,
                         group.options().attemptsMax())
                 .thenCompose(status -> {
-                    if (stands(status, Standing.EMPTY).size() < group.nodes().size()) {
+                    if (status.count(Standing.EMPTY) < group.nodes().size()) {
                         throw new ConsensusException(
                                 "Group %s was not started because not all of its acceptors are empty: %s"
                                         .formatted(
@@ -122,12 +122,6 @@ public final class PaxosCluster {
             over.completeExceptionally(e); // shutting down
         }
         return over;
-    }
-
-    private static List<AcceptorStatus> stands(GroupStatus status, Standing standing) {
-        return status.acceptors().stream()
-                .filter(acceptor -> acceptor.standing() == standing)
-                .toList();
     }
 
     /** The first acceptor goes alone, and who formats it goes on: so two administrators never make a mix. */

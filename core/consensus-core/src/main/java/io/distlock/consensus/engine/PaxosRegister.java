@@ -5,7 +5,6 @@ import io.distlock.consensus.RegisterKey;
 import io.distlock.consensus.RegisterResult;
 import io.distlock.consensus.RegisterResult.NotApplied;
 import io.distlock.consensus.RegisterResult.Reason;
-import io.distlock.consensus.RequestId;
 import io.distlock.consensus.engine.PaxosListener.Phase;
 import io.distlock.consensus.paxos.Change;
 import io.distlock.consensus.paxos.Configuration;
@@ -44,13 +43,12 @@ public final class PaxosRegister extends RegisterCalls implements AutoCloseable 
     private final Proposers proposers;
     private final BackOff backOff;
     private final AttemptLimit attemptLimit;
-    private final RequestIds requests;
     private final LaneTable lanes;
     private final AtomicReference<Configuration> configuration;
     private final AtomicInteger operations = new AtomicInteger();
     private final Timeouts operationTimeouts;
     private final Timeouts roundTimeouts;
-    private final Register direct = new Direct();
+    private final Register direct = runningWith(this::runDirectly);
     private volatile boolean closed;
 
     /**
@@ -70,6 +68,7 @@ public final class PaxosRegister extends RegisterCalls implements AutoCloseable 
             PaxosOptions options,
             PaxosRuntime runtime,
             Proposers proposers) {
+        super(new RequestIds(runtime));
         if (nodes.size() != configuration.seats()) {
             throw new IllegalArgumentException("Group %s has %d seats, but %d nodes are given"
                     .formatted(configuration.group(), configuration.seats(), nodes.size()));
@@ -81,7 +80,6 @@ public final class PaxosRegister extends RegisterCalls implements AutoCloseable 
         this.proposers = proposers;
         this.backOff = new BackOff(runtime.random(), options.backOffMax());
         this.attemptLimit = new AttemptLimit(runtime, options);
-        this.requests = new RequestIds(runtime);
         this.operationTimeouts =
                 new Timeouts(runtime, options.operationTimeout().toNanos());
         this.roundTimeouts = new Timeouts(runtime, options.roundTimeout().toNanos());
@@ -169,32 +167,8 @@ public final class PaxosRegister extends RegisterCalls implements AutoCloseable 
         return CompletableFuture.completedFuture(result);
     }
 
-    @Override
-    RequestId newRequest() {
-        return requests.next();
-    }
-
     private KeyLane newLane(RegisterKey key) {
         return new KeyLane(new Support(), proposers.create(key, runtime.randomId()), attemptLimit);
-    }
-
-    /** Its stages complete where the answer was taken in. */
-    private final class Direct extends RegisterCalls {
-
-        @Override
-        CompletionStage<RegisterResult> run(RegisterKey key, Change change) {
-            return runDirectly(key, change);
-        }
-
-        @Override
-        RequestId newRequest() {
-            return PaxosRegister.this.newRequest();
-        }
-
-        @Override
-        public Register direct() {
-            return this;
-        }
     }
 
     /** What a lane needs of the registers around it. Thread-safe. */

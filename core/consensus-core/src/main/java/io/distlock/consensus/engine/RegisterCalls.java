@@ -7,14 +7,33 @@ import io.distlock.consensus.RequestId;
 import io.distlock.consensus.paxos.Change;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** The calls of a register as changes of the protocol. */
 abstract class RegisterCalls implements Register {
 
+    private final RequestIds requests;
+
+    RegisterCalls(RequestIds requests) {
+        this.requests = requests;
+    }
+
     abstract CompletionStage<RegisterResult> run(RegisterKey key, Change change);
 
-    abstract RequestId newRequest();
+    final RequestId newRequest() {
+        return requests.next();
+    }
+
+    /** Returns a register that shares the request IDs of this one, and runs its changes with the given function. */
+    final Register runningWith(BiFunction<RegisterKey, Change, CompletionStage<RegisterResult>> runner) {
+        return new RegisterCalls(requests) {
+            @Override
+            CompletionStage<RegisterResult> run(RegisterKey key, Change change) {
+                return runner.apply(key, change);
+            }
+        };
+    }
 
     @Override
     public CompletionStage<RegisterResult> get(RegisterKey key) {
