@@ -5,6 +5,7 @@ import io.distlock.consensus.autoconfigure.AcceptorNodeFactory;
 import io.distlock.consensus.autoconfigure.ConsensusConfigurationException;
 import io.distlock.consensus.autoconfigure.ConsensusConnectionDetails.Node;
 import io.distlock.consensus.autoconfigure.ConsensusProperties;
+import io.distlock.consensus.autoconfigure.OwnedNode;
 import io.distlock.consensus.redis.RedisAcceptorNode;
 import io.distlock.consensus.redis.RedisAcceptorOptions;
 import io.distlock.consensus.spi.AcceptorNode;
@@ -88,7 +89,7 @@ final class RedisAcceptorNodeFactory implements AcceptorNodeFactory, DisposableB
         RedisAcceptorOptions options = RedisAcceptorOptions.of(properties.group())
                 .withKeyPrefix(properties.keyPrefix())
                 .withDurability(properties.durability());
-        return new OwnedRedisNode(RedisAcceptorNode.create(client, uri, options, problems), client, this::close);
+        return new OwnedNode(RedisAcceptorNode.create(client, uri, options, problems), () -> close(client));
     }
 
     /** Ends the threads; after the clients, or Lettuce forgets some of them. */

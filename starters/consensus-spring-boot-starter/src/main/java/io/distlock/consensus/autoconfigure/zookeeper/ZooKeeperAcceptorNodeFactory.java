@@ -4,6 +4,7 @@ import io.distlock.consensus.autoconfigure.AcceptorNodeFactory;
 import io.distlock.consensus.autoconfigure.ConsensusConfigurationException;
 import io.distlock.consensus.autoconfigure.ConsensusConnectionDetails.Node;
 import io.distlock.consensus.autoconfigure.ConsensusProperties;
+import io.distlock.consensus.autoconfigure.OwnedNode;
 import io.distlock.consensus.spi.AcceptorNode;
 import io.distlock.consensus.zookeeper.ZooKeeperAcceptorNode;
 import io.distlock.consensus.zookeeper.ZooKeeperAcceptorOptions;
@@ -78,13 +79,13 @@ final class ZooKeeperAcceptorNodeFactory implements AcceptorNodeFactory {
             builder.tls(node.sslBundle());
         }
         OwnZooKeeperClient client = builder.start();
-        return new OwnedZooKeeperNode(
+        return new OwnedNode(
                 ZooKeeperAcceptorNode.create(
                         client.client(),
                         ZooKeeperAcceptorOptions.of(properties.group())
                                 .withPath("/" + properties.keyPrefix().replace(':', '-') + "/consensus"),
                         problems),
-                client);
+                client::close);
     }
 
     private static String connectString(Node node) {

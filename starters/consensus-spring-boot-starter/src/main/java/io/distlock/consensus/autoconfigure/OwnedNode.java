@@ -1,14 +1,17 @@
-package io.distlock.consensus.autoconfigure.zookeeper;
+package io.distlock.consensus.autoconfigure;
 
 import io.distlock.consensus.paxos.Reply;
 import io.distlock.consensus.paxos.Request;
 import io.distlock.consensus.spi.AcceptorNode;
-import io.distlock.consensus.zookeeper.ZooKeeperAcceptorNode;
-import io.distlock.spring.zookeeper.OwnZooKeeperClient;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** An acceptor together with the client that was made for it. */
-record OwnedZooKeeperNode(ZooKeeperAcceptorNode node, OwnZooKeeperClient client) implements AcceptorNode {
+/**
+ * An acceptor together with the client that was created for it.
+ *
+ * @param afterClose closes the client, or begins to close it in the background
+ */
+public record OwnedNode(AcceptorNode node, Runnable afterClose) implements AcceptorNode {
 
     @Override
     public String name() {
@@ -20,10 +23,14 @@ record OwnedZooKeeperNode(ZooKeeperAcceptorNode node, OwnZooKeeperClient client)
         return node.send(request);
     }
 
-    /** Ends the session. */
+    @Override
+    public List<String> warnings() {
+        return node.warnings();
+    }
+
     @Override
     public void close() {
         node.close();
-        client.close();
+        afterClose.run();
     }
 }
