@@ -1,9 +1,9 @@
 package io.distlock.consensus.autoconfigure.endpoint;
 
+import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.actuate.audit.AuditEvent;
 import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
 
@@ -23,30 +23,12 @@ record GroupChangeAudit(ApplicationEventPublisher publisher) {
                 printable(user),
                 change.outcome(),
                 printable(change.reason()));
-        publisher.publishEvent(new AuditApplicationEvent(event(user, group, change)));
-    }
-
-    private static AuditEvent event(String user, String group, GroupChange change) {
-        String node = change.node();
-        if (node == null) {
-            return new AuditEvent(
-                    user,
-                    TYPE,
-                    Map.of(
-                            "group", group,
-                            "action", change.action(),
-                            "reason", change.reason(),
-                            "outcome", change.outcome()));
+        Map<String, Object> data = new HashMap<>(Map.of(
+                "group", group, "action", change.action(), "reason", change.reason(), "outcome", change.outcome()));
+        if (change.node() != null) {
+            data.put("node", change.node());
         }
-        return new AuditEvent(
-                user,
-                TYPE,
-                Map.of(
-                        "group", group,
-                        "action", change.action(),
-                        "node", node,
-                        "reason", change.reason(),
-                        "outcome", change.outcome()));
+        publisher.publishEvent(new AuditApplicationEvent(user, TYPE, data));
     }
 
     private static String printable(String text) {
