@@ -26,7 +26,6 @@ import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.Ordered;
 
 /**
@@ -149,7 +148,7 @@ public final class DistributedLockValidator
     private Set<Method> methodsOf(Class<?> type) {
         Set<Method> known = annotatedMethods.get(type);
         if (known == null) {
-            known = annotatedMethods(type);
+            known = LockPointcut.annotatedMethods(type);
             for (Method method : known) {
                 LockOperation operation = advisor.get().operations().get(method, type);
                 if (!operation.returnKind().isFlow()) {
@@ -187,14 +186,5 @@ public final class DistributedLockValidator
         if (!need.store().isEmpty() || need.mode() != LockMode.EXCLUSIVE) {
             advisor.get().requireStore(need.store(), need.mode());
         }
-    }
-
-    static Set<Method> annotatedMethods(Class<?> type) {
-        if (!LockPointcut.isCandidate(type)) {
-            return Set.of();
-        }
-        return Set.copyOf(MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<Object>)
-                        method -> LockPointcut.annotationOf(method).orElse(null))
-                .keySet());
     }
 }

@@ -1,6 +1,7 @@
 package io.distlock.lock.interceptor;
 
 import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
+import io.distlock.lock.interceptor.operation.LockPointcut;
 import io.distlock.spring.proxy.EarlyBeanCheck;
 import java.lang.reflect.Method;
 import java.util.Set;
@@ -17,7 +18,7 @@ public final class EarlyBeanValidator extends EarlyBeanCheck {
 
     @Override
     protected void check(String beanName, Class<?> type) {
-        Set<Method> annotated = DistributedLockValidator.annotatedMethods(type);
+        Set<Method> annotated = LockPointcut.annotatedMethods(type);
         if (!annotated.isEmpty()) {
             throw new DistributedLockConfigurationException(
                     annotated.iterator().next(),

@@ -1,6 +1,6 @@
 package io.distlock.lock.autoconfigure.advice;
 
-import io.distlock.lock.DistributedLock;
+import io.distlock.lock.interceptor.operation.LockPointcut;
 import java.lang.reflect.Method;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -10,11 +10,6 @@ import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.beans.factory.aot.BeanRegistrationAotContribution;
 import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.support.RegisteredBean;
-import org.springframework.core.MethodIntrospector;
-import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
-import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /** Keeps what annotations reach by name: fallback methods, and the properties of arguments that keys are made of. */
 final class LockedMethodsAotProcessor implements BeanRegistrationAotProcessor {
@@ -24,7 +19,7 @@ final class LockedMethodsAotProcessor implements BeanRegistrationAotProcessor {
     @Override
     public @Nullable BeanRegistrationAotContribution processAheadOfTime(RegisteredBean bean) {
         Class<?> type = bean.getBeanClass();
-        Set<Method> locked = lockedMethods(type);
+        Set<Method> locked = LockPointcut.annotatedMethods(type);
         return locked.isEmpty()
                 ? null
                 : (generation, code) ->
@@ -34,13 +29,5 @@ final class LockedMethodsAotProcessor implements BeanRegistrationAotProcessor {
     private void keep(Class<?> type, Set<Method> locked, ReflectionHints hints) {
         hints.registerType(type, MemberCategory.INVOKE_DECLARED_METHODS);
         locked.forEach(method -> arguments.registerReflectionHints(hints, method.getGenericParameterTypes()));
-    }
-
-    private static Set<Method> lockedMethods(Class<?> type) {
-        if (!AnnotationUtils.isCandidateClass(type, DistributedLock.class)) {
-            return Set.of();
-        }
-        return MethodIntrospector.selectMethods(type, (MethodFilter) method ->
-                MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(DistributedLock.class));
     }
 }
