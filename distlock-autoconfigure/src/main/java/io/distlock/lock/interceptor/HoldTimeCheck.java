@@ -3,8 +3,8 @@ package io.distlock.lock.interceptor;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.OnBusy;
-import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
 import io.distlock.lock.interceptor.operation.LockOperation;
+import io.distlock.spring.proxy.Findings;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.time.Duration;
@@ -86,8 +86,7 @@ record HoldTimeCheck(LockOperation operation, Duration waitTime, StringValueReso
     }
 
     private void report(LockProblem problem) {
-        problems.reportAtStartup(
-                problem, DistributedLockConfigurationException.describe(operation.method()), operation.name());
+        problems.reportAtStartup(problem, Findings.describe(operation.method()), operation.name());
     }
 
     private static MergedAnnotations annotationsOf(AnnotatedElement element) {

@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure.fencing;
 
+import io.distlock.diagnostics.Supertypes;
 import io.distlock.lock.autoconfigure.LockConfigurationException;
 import io.distlock.lock.interceptor.FencingTransactionListener;
 import java.util.Map;
@@ -50,14 +51,12 @@ final class FencingRegistrar implements SmartInitializingSingleton {
 
     /** By name, as the class needs others that may be absent. */
     private static void refuseJta(String name, Object manager) {
-        for (Class<?> type = manager.getClass(); type != null; type = type.getSuperclass()) {
-            if (type.getName().equals(JTA)) {
-                throw new LockConfigurationException(
-                        "Fencing tokens cannot be checked in transactions of '%s', which is a JtaTransactionManager"
-                                .formatted(name),
-                        "Call JdbcFencingGuard in the transaction, and set"
-                                + " distlock.fencing.jdbc.excluded-managers=%s.".formatted(name));
-            }
+        if (Supertypes.include(manager.getClass(), JTA::equals)) {
+            throw new LockConfigurationException(
+                    "Fencing tokens cannot be checked in transactions of '%s', which is a JtaTransactionManager"
+                            .formatted(name),
+                    "Call JdbcFencingGuard in the transaction, and set"
+                            + " distlock.fencing.jdbc.excluded-managers=%s.".formatted(name));
         }
     }
 }

@@ -6,8 +6,8 @@ import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.engine.HoldLimit;
-import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
 import io.distlock.lock.interceptor.operation.LockOperation;
+import io.distlock.spring.proxy.Findings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,7 @@ public final class AnnotatedLocks {
                 new AnnotatedLock(new AnnotatedLock.Call(manager, operation, extendsOuter), handle, outers, this);
         byHandle.put(handle, lock);
         if (!lock.failsWhenLost()) {
-            String method = DistributedLockConfigurationException.describe(operation.method());
+            String method = Findings.describe(operation.method());
             handle.onLost(lost -> logger.warn("Lock '%s' was lost while %s worked".formatted(lost.key(), method)));
         }
         return lock;

@@ -18,12 +18,12 @@ public class DistributedLockConfigurationException extends DistributedLockExcept
     private final String action;
 
     public DistributedLockConfigurationException(Method method, String problem, String action) {
-        this(describe(method), problem, action, null);
+        this(Findings.describe(method), problem, action, null);
     }
 
     public DistributedLockConfigurationException(
             Method method, String problem, String action, @Nullable Throwable cause) {
-        this(describe(method), problem, action, cause);
+        this(Findings.describe(method), problem, action, cause);
     }
 
     @SuppressWarnings("NullAway") // the superclass passes the cause to Throwable, which takes null
@@ -48,9 +48,5 @@ public class DistributedLockConfigurationException extends DistributedLockExcept
     /** What to do about it, as a sentence. */
     public String action() {
         return action;
-    }
-
-    public static String describe(Method method) {
-        return Findings.describe(method);
     }
 }

@@ -7,6 +7,7 @@ import io.distlock.lock.LockRequest;
 import io.distlock.lock.OnBusy;
 import io.distlock.lock.VersionOptions;
 import io.distlock.spring.KotlinResults;
+import io.distlock.spring.proxy.Findings;
 import io.distlock.spring.settings.DurationAttribute;
 import io.distlock.spring.spel.ConditionExpression;
 import io.distlock.spring.spel.ExpressionScope;
@@ -216,11 +217,8 @@ public final class LockOperationSource {
 
     /** @param rule refuses what is out of range */
     private Optional<Duration> duration(Method method, String attribute, String value, Function<Duration, ?> rule) {
-        DurationAttribute duration = new DurationAttribute(
-                attribute,
-                "@DistributedLock on " + DistributedLockConfigurationException.describe(method),
-                rule,
-                problems);
+        DurationAttribute duration =
+                new DurationAttribute(attribute, "@DistributedLock on " + Findings.describe(method), rule, problems);
         return text(method, attribute, value)
                 .map(text -> duration.parse(
                         text, (problem, action) -> new DistributedLockConfigurationException(method, problem, action)));

@@ -12,8 +12,8 @@ import io.distlock.lock.interceptor.call.EmptyResult;
 import io.distlock.lock.interceptor.call.LockedCall;
 import io.distlock.lock.interceptor.call.OtherAdvice;
 import io.distlock.lock.interceptor.call.WorkObserver;
-import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
 import io.distlock.lock.interceptor.operation.OptimisticRules;
+import io.distlock.spring.proxy.Findings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -149,10 +149,7 @@ public final class OptimisticCall {
             throw new IllegalStateException(
                     ("%s is transactional, but no transaction began, so its resource '%s' was not protected; enable"
                                     + " transaction management, with a transaction manager that takes listeners")
-                            .formatted(
-                                    DistributedLockConfigurationException.describe(
-                                            call.operation().method()),
-                                    resource.key()));
+                            .formatted(Findings.describe(call.operation().method()), resource.key()));
         }
         return result;
     }

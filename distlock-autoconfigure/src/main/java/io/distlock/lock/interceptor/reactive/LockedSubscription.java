@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.reactive;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockNotAcquiredException;
@@ -12,7 +13,6 @@ import io.distlock.lock.interceptor.operation.ReturnKind;
 import io.distlock.spring.CallerContext;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
@@ -100,8 +100,7 @@ final class LockedSubscription {
         if (granted != null) {
             sink.success(granted);
         } else if (failure != null && !ended) {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-            sink.error(cause == null ? failure : cause);
+            sink.error(Stages.cause(failure));
         }
     }
 

@@ -38,10 +38,6 @@ public final class SectionNames {
     }
 
     private static boolean isSame(String name, String other) {
-        return uniform(name).equals(uniform(other));
-    }
-
-    private static String uniform(String name) {
-        return NearestName.uniform(name).replace(".", "");
+        return KnownProperty.withoutSeparators(name).equals(KnownProperty.withoutSeparators(other));
     }
 }

@@ -2,10 +2,9 @@ package io.distlock.spring.spel;
 
 import io.distlock.diagnostics.Problems;
 import io.distlock.spring.ConfigurationException;
+import io.distlock.spring.proxy.Findings;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.util.Arrays;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An annotated method, the variables that its expressions can use, and how an invalid expression is reported. */
@@ -53,13 +52,6 @@ public record ExpressionScope(
     }
 
     private static String describe(Class<?> annotation, Method method) {
-        return "@%s on %s.%s(%s)"
-                .formatted(
-                        annotation.getSimpleName(),
-                        method.getDeclaringClass().getName(),
-                        method.getName(),
-                        Arrays.stream(method.getParameterTypes())
-                                .map(Class::getSimpleName)
-                                .collect(Collectors.joining(", ")));
+        return "@%s on %s".formatted(annotation.getSimpleName(), Findings.describe(method));
     }
 }
