@@ -1,6 +1,7 @@
 package io.distlock.lock.interceptor.call;
 
 import io.distlock.lock.interceptor.session.BoundSession;
+import io.distlock.lock.interceptor.session.SessionCaches;
 import java.util.function.BooleanSupplier;
 import org.hibernate.FlushMode;
 import org.springframework.transaction.TransactionExecution;
@@ -8,7 +9,6 @@ import org.springframework.transaction.jta.JtaTransactionObject;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Has changed entities written before a commit is checked. JPA would write them as a part of the commit, behind everything that Spring
@@ -17,8 +17,6 @@ import org.springframework.util.ClassUtils;
 public final class LateWrites {
 
     private static final String MANAGERS_OF_ENTITIES = "org.springframework.orm.jpa.";
-    private static final boolean HIBERNATE =
-            isPresent("org.hibernate.Session") && isPresent(MANAGERS_OF_ENTITIES + "EntityManagerHolder");
 
     private LateWrites() {}
 
@@ -53,13 +51,11 @@ public final class LateWrites {
     }
 
     private static void flushIfWritable(DefaultTransactionStatus status) {
-        if (!status.isReadOnly() && !status.isRollbackOnly() && !(HIBERNATE && Sessions.keepTheirChanges())) {
+        if (!status.isReadOnly()
+                && !status.isRollbackOnly()
+                && !(SessionCaches.HAS_HIBERNATE && Sessions.keepTheirChanges())) {
             status.flush();
         }
-    }
-
-    private static boolean isPresent(String type) {
-        return ClassUtils.isPresent(type, LateWrites.class.getClassLoader());
     }
 
     /** Loaded only where Hibernate is there. */

@@ -1,6 +1,7 @@
 package io.distlock.lock.interceptor.database;
 
 import io.distlock.lock.interceptor.session.BoundSession;
+import io.distlock.lock.interceptor.session.SessionCaches;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Predicate;
@@ -11,17 +12,13 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** Inspects a connection that Spring has bound to the thread, without opening it. */
 record BoundConnection(ConnectionHolder holder) {
 
-    private static final boolean HAS_HIBERNATE =
-            isPresent("org.hibernate.Session") && isPresent("org.springframework.orm.jpa.EntityManagerHolder");
-
     /** False while the application's first statement has yet to obtain the connection, and may choose its route. */
     boolean isOpen() throws SQLException {
-        if (!isPlain() && !(HAS_HIBERNATE && Sessions.areConnected())) {
+        if (!isPlain() && !(SessionCaches.HAS_HIBERNATE && Sessions.areConnected())) {
             return false;
         }
         // A lazy proxy reveals its state only in this text.
@@ -32,16 +29,12 @@ record BoundConnection(ConnectionHolder holder) {
 
     /** Whether the thread still has the connection after the commit. */
     boolean outlastsCommit() {
-        return isPlain() || (HAS_HIBERNATE && Sessions.keepTheirConnections());
+        return isPlain() || (SessionCaches.HAS_HIBERNATE && Sessions.keepTheirConnections());
     }
 
     /** Any other handle is that of a JPA provider. */
     private boolean isPlain() {
         return holder.getConnectionHandle() instanceof SimpleConnectionHandle;
-    }
-
-    private static boolean isPresent(String type) {
-        return ClassUtils.isPresent(type, BoundConnection.class.getClassLoader());
     }
 
     /** Loaded only with Hibernate. A handle does not reveal its session, so all sessions with a transaction must agree. */

@@ -9,13 +9,15 @@ import org.springframework.util.ClassUtils;
 /** Clears MyBatis's session cache, and reloads Hibernate's entities, once a thread has acquired a lock. Thread-safe. */
 public final class SessionCaches {
 
-    private final boolean hasMyBatis = isPresent("org.mybatis.spring.SqlSessionHolder");
-    private final boolean hasHibernate =
+    /** Whether Hibernate and Spring ORM are present, which {@link BoundSession} needs. */
+    public static final boolean HAS_HIBERNATE =
             isPresent("org.hibernate.Session") && isPresent("org.springframework.orm.jpa.EntityManagerHolder");
+
+    private static final boolean HAS_MYBATIS = isPresent("org.mybatis.spring.SqlSessionHolder");
 
     /** Fails if the version of Hibernate lacks a method that the reload calls. */
     public SessionCaches() {
-        if (hasHibernate) {
+        if (HAS_HIBERNATE) {
             LibraryInternals internals = LibraryInternals.of("Hibernate");
             Stream.of("EarlierEntities", "EarlierEntity", "RowQuery", "StoredCollection", "ValueComparison")
                     .forEach(name -> internals.calledBy(SessionCaches.class.getPackageName() + "." + name));
@@ -25,12 +27,12 @@ public final class SessionCaches {
 
     /** Refreshes all sessions that are bound to the calling thread. Idempotent. Runs no statement unless a session has entities. */
     public void refresh() {
-        if (hasMyBatis || hasHibernate) {
+        if (HAS_MYBATIS || HAS_HIBERNATE) {
             for (Object resource :
                     TransactionSynchronizationManager.getResourceMap().values().toArray()) {
-                if (hasMyBatis && resource instanceof SqlSessionHolder holder) {
+                if (HAS_MYBATIS && resource instanceof SqlSessionHolder holder) {
                     holder.getSqlSession().clearCache();
-                } else if (hasHibernate) {
+                } else if (HAS_HIBERNATE) {
                     EarlierEntities.refresh(resource);
                 }
             }
