@@ -37,16 +37,12 @@ final class DecisionPages {
             throws SQLException {
         List<DecisionRecord> records = new ArrayList<>();
         long last = after;
-        try (PreparedStatement select =
-                source.prepareTimed(connection, source.statements(connection).page())) {
-            select.setString(1, incarnation);
-            select.setLong(2, after);
-            select.setInt(3, limit);
-            try (ResultSet row = select.executeQuery()) {
-                while (row.next()) {
-                    last = row.getLong(1);
-                    records.add(codec.decode(new TransactionId(log, incarnation, last), row.getString(2)));
-                }
+        String sql = source.statements(connection).page();
+        try (PreparedStatement select = source.prepareTimed(connection, sql);
+                ResultSet row = StatementSource.query(select, incarnation, after, limit)) {
+            while (row.next()) {
+                last = row.getLong(1);
+                records.add(codec.decode(new TransactionId(log, incarnation, last), row.getString(2)));
             }
         }
         return new DecisionPage(

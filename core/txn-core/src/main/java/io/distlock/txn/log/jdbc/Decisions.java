@@ -262,33 +262,25 @@ final class Decisions {
      */
     private void requireRemovedOnPrimary(Connection connection, TransactionId transaction) throws SQLException {
         String sql = source.statements(connection).isOwner() + " FOR UPDATE";
-        try (PreparedStatement select = source.prepareTimed(connection, sql)) {
-            select.setString(1, transaction.incarnation());
-            try (ResultSet row = select.executeQuery()) {
-                if (row.next()) {
-                    throw new DecisionLogException(
-                            ("The decision of %s was read from a replica that is behind; connect the decision log to"
-                                            + " the primary server")
-                                    .formatted(transaction));
-                }
-            }
+        if (source.finds(connection, sql, transaction.incarnation())) {
+            throw new DecisionLogException(
+                    ("The decision of %s was read from a replica that is behind; connect the decision log to"
+                                    + " the primary server")
+                            .formatted(transaction));
         }
     }
 
     private Standing readStanding(Connection connection, TransactionId transaction) throws SQLException {
         String sql = source.statements(connection).standing();
-        try (PreparedStatement select = source.prepareTimed(connection, sql)) {
-            select.setString(1, transaction.incarnation());
-            select.setLong(2, transaction.sequence());
-            try (ResultSet row = select.executeQuery()) {
-                if (!row.next() || !transaction.log().equals(row.getString(1))) {
-                    throw new DecisionLogException("Transaction " + transaction + " belongs to another decision log");
-                }
-                boolean fenced = row.getBoolean(2);
-                OwnerState owner = row.wasNull() ? OwnerState.REMOVED : fenced ? OwnerState.FENCED : OwnerState.ALIVE;
-                return new Standing(
-                        owner, Optional.ofNullable(row.getString(3)).map(text -> codec.decode(transaction, text)));
+        try (PreparedStatement select = source.prepareTimed(connection, sql);
+                ResultSet row = StatementSource.query(select, transaction.incarnation(), transaction.sequence())) {
+            if (!row.next() || !transaction.log().equals(row.getString(1))) {
+                throw new DecisionLogException("Transaction " + transaction + " belongs to another decision log");
             }
+            boolean fenced = row.getBoolean(2);
+            OwnerState owner = row.wasNull() ? OwnerState.REMOVED : fenced ? OwnerState.FENCED : OwnerState.ALIVE;
+            return new Standing(
+                    owner, Optional.ofNullable(row.getString(3)).map(text -> codec.decode(transaction, text)));
         }
     }
 
@@ -301,25 +293,14 @@ final class Decisions {
     }
 
     private Optional<String> text(Connection connection, TransactionId transaction) throws SQLException {
-        try (PreparedStatement select =
-                source.prepareTimed(connection, source.statements(connection).read())) {
-            select.setString(1, transaction.incarnation());
-            select.setLong(2, transaction.sequence());
-            try (ResultSet row = select.executeQuery()) {
-                return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
-            }
-        }
+        String sql = source.statements(connection).read();
+        return source.text(connection, sql, transaction.incarnation(), transaction.sequence());
     }
 
     private boolean replace(Connection connection, String before, DecisionRecord after) throws SQLException {
-        try (PreparedStatement update =
-                source.prepareWrite(connection, source.statements(connection).replace())) {
-            update.setString(1, codec.encode(after));
-            update.setString(2, after.transaction().incarnation());
-            update.setLong(3, after.transaction().sequence());
-            update.setString(4, before);
-            return source.update(update) == 1;
-        }
+        String sql = source.statements(connection).replace();
+        TransactionId id = after.transaction();
+        return source.write(connection, sql, codec.encode(after), id.incarnation(), id.sequence(), before) == 1;
     }
 
     private static DecisionLogException restless(TransactionId transaction) {

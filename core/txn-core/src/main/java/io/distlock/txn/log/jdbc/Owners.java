@@ -31,7 +31,8 @@ final class Owners {
             return present.get();
         }
         try {
-            source.bounded(connection, own -> update(own, source.statements(own).insertIdentity(), proposal));
+            String insert = source.statements(connection).insertIdentity();
+            source.bounded(connection, own -> source.write(own, insert, proposal));
         } catch (SQLException e) {
             if (SqlFailure.of(e) != SqlFailure.DUPLICATE_KEY) {
                 throw e;
@@ -71,14 +72,8 @@ final class Owners {
 
     /** False if the incarnation is fenced or gone. One whose lease is over and that nobody fenced goes on. */
     boolean renew(Connection connection, String incarnation, Duration lease) throws SQLException {
-        return source.bounded(connection, own -> {
-            try (PreparedStatement update =
-                    source.prepareWrite(own, source.statements(own).renew())) {
-                update.setLong(1, lease.toMillis());
-                update.setString(2, incarnation);
-                return source.update(update) == 1;
-            }
-        });
+        String renew = source.statements(connection).renew();
+        return source.bounded(connection, own -> source.write(own, renew, lease.toMillis(), incarnation)) == 1;
     }
 
     /** At most so many, those first that are gone. Fences whose lease is over, so that nobody who was seen dead comes back. */
@@ -99,32 +94,14 @@ final class Owners {
     private void fenceLapsed(Connection connection, List<String> lapsed) throws SQLException {
         Optional<String> all = source.statements(connection).fenceLapsed();
         if (all.isPresent()) {
-            source.bounded(connection, bounded -> update(bounded, all.get()));
+            source.bounded(connection, bounded -> source.write(bounded, all.get()));
             return;
         }
         String fence = source.statements(connection).fenceIfLapsed();
         for (String incarnation : lapsed) {
-            if (finds(connection, source.statements(connection).idleOwner(), incarnation)) {
-                source.bounded(connection, bounded -> update(bounded, fence, incarnation, incarnation));
+            if (source.finds(connection, source.statements(connection).idleOwner(), incarnation)) {
+                source.bounded(connection, bounded -> source.write(bounded, fence, incarnation, incarnation));
             }
-        }
-    }
-
-    private boolean finds(Connection connection, String sql, String incarnation) throws SQLException {
-        try (PreparedStatement select = source.prepareTimed(connection, sql)) {
-            select.setString(1, incarnation);
-            try (ResultSet row = select.executeQuery()) {
-                return row.next();
-            }
-        }
-    }
-
-    private int update(Connection connection, String sql, String... parameters) throws SQLException {
-        try (PreparedStatement update = source.prepareWrite(connection, sql)) {
-            for (int i = 0; i < parameters.length; i++) {
-                update.setString(i + 1, parameters[i]);
-            }
-            return source.update(update);
         }
     }
 
@@ -134,9 +111,9 @@ final class Owners {
             source.bounded(connection, bounded -> {
                 Statements statements = source.statements(bounded);
                 // On MySQL, the update would wait for a rejected initiator even if the owner is already fenced.
-                return finds(bounded, statements.isFenced(), incarnation)
+                return source.finds(bounded, statements.isFenced(), incarnation)
                         ? 0
-                        : update(bounded, statements.fence(), incarnation);
+                        : source.write(bounded, statements.fence(), incarnation);
             });
         } catch (SQLException e) {
             if (SqlFailure.of(e) == SqlFailure.LOCK_TIMEOUT) {
@@ -150,7 +127,7 @@ final class Owners {
     boolean retire(Connection connection, String incarnation) throws SQLException {
         try {
             String retire = source.statements(connection).retire();
-            if (source.bounded(connection, bounded -> update(bounded, retire, incarnation, incarnation)) == 1) {
+            if (source.bounded(connection, bounded -> source.write(bounded, retire, incarnation, incarnation)) == 1) {
                 return true;
             }
         } catch (SQLException e) {
@@ -159,35 +136,29 @@ final class Owners {
             }
             throw e;
         }
-        return !finds(connection, source.statements(connection).isOwner(), incarnation);
+        return !source.finds(connection, source.statements(connection).isOwner(), incarnation);
     }
 
     Optional<String> identity(Connection connection) throws SQLException {
-        try (PreparedStatement select = source.prepareTimed(
-                        connection, source.statements(connection).identity());
-                ResultSet row = select.executeQuery()) {
-            return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
-        }
+        return source.text(connection, source.statements(connection).identity());
     }
 
     /** Those among them that should be fenced. */
     private List<String> read(Connection connection, int limit, List<Owner> owners) throws SQLException {
         List<String> lapsed = new ArrayList<>();
         Statements statements = source.statements(connection);
-        try (PreparedStatement select = source.prepareTimed(connection, statements.owners())) {
-            select.setInt(1, limit);
-            try (ResultSet row = select.executeQuery()) {
-                while (row.next()) {
-                    boolean fenced = row.getBoolean(2);
-                    if (!fenced && row.getBoolean(5)) {
-                        lapsed.add(row.getString(1));
-                    }
-                    owners.add(new Owner(
-                            row.getString(1),
-                            !fenced,
-                            row.getString(3),
-                            statements.sql().getInstant(row, 4)));
+        try (PreparedStatement select = source.prepareTimed(connection, statements.owners());
+                ResultSet row = StatementSource.query(select, limit)) {
+            while (row.next()) {
+                boolean fenced = row.getBoolean(2);
+                if (!fenced && row.getBoolean(5)) {
+                    lapsed.add(row.getString(1));
                 }
+                owners.add(new Owner(
+                        row.getString(1),
+                        !fenced,
+                        row.getString(3),
+                        statements.sql().getInstant(row, 4)));
             }
         }
         return lapsed;

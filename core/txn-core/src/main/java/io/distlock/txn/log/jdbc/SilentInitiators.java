@@ -1,10 +1,10 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -64,20 +64,18 @@ final class SilentInitiators {
 
     private Set<Mark> marks(Connection connection, String sql, String incarnation) throws SQLException {
         Set<Mark> marks = new HashSet<>();
-        try (PreparedStatement select = source.prepareTimed(connection, sql)) {
-            select.setString(1, incarnation);
-            try (ResultSet row = select.executeQuery()) {
-                while (row.next()) {
-                    marks.add(new Mark(row.getLong(1), row.getLong(2)));
-                }
+        try (PreparedStatement select = source.prepareTimed(connection, sql);
+                ResultSet row = StatementSource.query(select, incarnation)) {
+            while (row.next()) {
+                marks.add(new Mark(row.getLong(1), row.getLong(2)));
             }
         }
         return marks;
     }
 
     private void kill(Connection connection, long session) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("KILL " + session);
+        try {
+            Sql.execute(connection, "KILL " + session);
         } catch (SQLException e) {
             if (e.getErrorCode() == NO_SUCH_SESSION || warned.getAndSet(true)) {
                 throw e;

@@ -4,6 +4,7 @@ import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.jdbc.SqlFailure;
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -115,6 +116,50 @@ final class StatementSource {
                 : prepareWrite(connection, sql);
     }
 
+    /** Returns whether a query with a timeout finds a row. */
+    boolean finds(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement select = prepareTimed(connection, sql);
+                ResultSet row = query(select, parameters)) {
+            return row.next();
+        }
+    }
+
+    /** Returns the first column of the first row of a query with a timeout. */
+    Optional<String> text(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement select = prepareTimed(connection, sql);
+                ResultSet row = query(select, parameters)) {
+            return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
+        }
+    }
+
+    /** Binds the parameters and executes the query. */
+    static ResultSet query(PreparedStatement select, Object... parameters) throws SQLException {
+        bind(select, parameters);
+        return select.executeQuery();
+    }
+
+    /** Prepares and executes a write that runs within {@link #bounded}, and returns its update count. */
+    int write(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement write = prepareWrite(connection, sql)) {
+            bind(write, parameters);
+            return update(write);
+        }
+    }
+
+    private static void bind(PreparedStatement statement, Object[] parameters) throws SQLException {
+        for (int i = 0; i < parameters.length; i++) {
+            if (parameters[i] instanceof Long number) {
+                statement.setLong(i + 1, number);
+            } else if (parameters[i] instanceof Integer number) {
+                statement.setInt(i + 1, number);
+            } else if (parameters[i] instanceof Array array) {
+                statement.setArray(i + 1, array);
+            } else {
+                statement.setString(i + 1, (String) parameters[i]);
+            }
+        }
+    }
+
     /** Executes a write and returns its update count, skipping the result of {@link LogDialect#writePrefix}. */
     int update(PreparedStatement write) throws SQLException {
         if (statements(write.getConnection()).writePrefix().isEmpty()) {
@@ -157,12 +202,8 @@ final class StatementSource {
     }
 
     private boolean hasSynchronousStandby(Connection connection) throws SQLException {
-        try (PreparedStatement select = prepareTimed(
-                        connection,
-                        "SELECT current_setting('synchronous_standby_names')" + ReplicaCheck.ROUTED_AS_WRITE);
-                ResultSet row = select.executeQuery()) {
-            return row.next() && !row.getString(1).isEmpty();
-        }
+        String sql = "SELECT current_setting('synchronous_standby_names')" + ReplicaCheck.ROUTED_AS_WRITE;
+        return !text(connection, sql).orElse("").isEmpty();
     }
 
     /** Runs a step that waits for locks, for as long as the options say where the statements do not say it themselves. */
