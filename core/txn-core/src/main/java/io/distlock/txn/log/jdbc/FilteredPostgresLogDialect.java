@@ -33,11 +33,6 @@ record FilteredPostgresLogDialect(SqlDialect sql) implements LogDialect {
     }
 
     @Override
-    public String lockToKeep() {
-        return "FOR SHARE";
-    }
-
-    @Override
     public Optional<String> awaitStandby(String tablePrefix, String bounds) {
         return Optional.of(
                 "SELECT 1 FROM %sowner o WHERE o.incarnation = ?%s %s".formatted(tablePrefix, bounds, lockToKeep()));

@@ -23,7 +23,7 @@ interface LogDialect {
 
     /** Locks the owner row against removal, and may let the fence pass. */
     default String lockToKeep() {
-        return sql().forShare("o");
+        return lockToCommit();
     }
 
     /** A query that precedes a write in the same request and bounds its wait for table locks, which precedes {@link #bounds}. */
@@ -78,15 +78,9 @@ interface LogDialect {
      * Fences all owners whose lease is over, without those that decide just now if the database can skip them.
      *
      * @param bounds of {@link #bounds(long)}
-     * @return empty where one statement cannot do that; then {@link #idleOwner} is asked of each
+     * @return empty where one statement cannot do that; then {@link Statements#idleOwner} is asked of each
      */
     Optional<String> fenceLapsed(String tablePrefix, String bounds);
-
-    /** Finds an owner that is not fenced and does not decide just now. */
-    default String idleOwner(String tablePrefix) {
-        return "SELECT o.incarnation FROM %sowner o WHERE o.incarnation = ? AND NOT o.fenced FOR UPDATE SKIP LOCKED"
-                .formatted(tablePrefix);
-    }
 
     /**
      * Makes one request of an INSERT and of the COMMIT after it, which is skipped where the INSERT fails.

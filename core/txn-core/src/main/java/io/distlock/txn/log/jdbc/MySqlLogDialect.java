@@ -24,11 +24,6 @@ record MySqlLogDialect(SqlDialect sql) implements LogDialect {
     }
 
     @Override
-    public String lockToKeep() {
-        return lockToCommit();
-    }
-
-    @Override
     public Optional<SessionSetting> lockWait(long lockMillis) {
         long seconds = Math.max(1, (lockMillis + 999) / 1000);
         return Optional.of(

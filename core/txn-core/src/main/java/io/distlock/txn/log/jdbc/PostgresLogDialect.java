@@ -17,12 +17,7 @@ class PostgresLogDialect implements LogDialect {
         return sql;
     }
 
-    // The lock of the foreign key, FOR KEY SHARE, would let the fence pass.
-    @Override
-    public String lockToCommit() {
-        return sql.forShare("o");
-    }
-
+    // The lock of the foreign key. It would let the fence pass, so a commit takes the stronger default lock.
     @Override
     public String lockToKeep() {
         return "FOR KEY SHARE OF o";

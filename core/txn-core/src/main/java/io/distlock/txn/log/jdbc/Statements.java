@@ -92,7 +92,9 @@ record Statements(
                 ORDER BY o.fenced DESC, l.lease_until LIMIT ?"""
                         .formatted(prefix, sql.now()),
                 dialect.fenceLapsed(prefix, bounds),
-                dialect.idleOwner(prefix),
+                // Finds an owner that is not fenced and is not recording a decision.
+                "SELECT o.incarnation FROM %sowner o WHERE o.incarnation = ? AND NOT o.fenced FOR UPDATE SKIP LOCKED"
+                        .formatted(prefix),
                 """
                 UPDATE %1$sowner SET fenced = TRUE WHERE incarnation = ? AND NOT fenced
                 AND EXISTS (SELECT 1 FROM %1$slease l WHERE l.incarnation = ? AND l.lease_until < %2$s)%3$s"""
