@@ -71,25 +71,7 @@ public final class ParticipantCalls implements BranchCalls {
             ExecutorService threads,
             ScheduledExecutorService timer,
             Duration timeout) {
-        this(participants, threads, timer, timeout, PARALLEL_FROM);
-    }
-
-    /**
-     * Calls for these participants.
-     *
-     * @param threads run the calls; bounded, and not shut down here
-     * @param timeout of each call
-     * @param parallelFrom participants that answer sooner are called one after the other by the thread that waits for the transaction,
-     *     if their calls can be cut off; zero if all calls of a phase are to be made at the same time
-     * @throws IllegalArgumentException if two have the same name
-     */
-    public ParticipantCalls(
-            Collection<? extends TransactionParticipant> participants,
-            ExecutorService threads,
-            ScheduledExecutorService timer,
-            Duration timeout,
-            Duration parallelFrom) {
-        this(participants, () -> threads, timer, timeout, parallelFrom);
+        this(participants, () -> threads, timer, timeout, PARALLEL_FROM);
     }
 
     /**
@@ -97,6 +79,10 @@ public final class ParticipantCalls implements BranchCalls {
      * TCC table behind an exhausted pool, then cannot delay the commit in another store that would free the pool.
      *
      * @param threads asked once for each store and once for {@link #later}; the executors are bounded, and not shut down here
+     * @param timeout of each call
+     * @param parallelFrom participants that answer sooner are called one after the other by the thread that waits for the transaction,
+     *     if their calls can be cut off; zero if all calls of a phase are to be made at the same time
+     * @throws IllegalArgumentException if two have the same name
      */
     public ParticipantCalls(
             Collection<? extends TransactionParticipant> participants,

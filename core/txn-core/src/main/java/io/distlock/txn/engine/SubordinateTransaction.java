@@ -81,23 +81,14 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     }
 
     /**
-     * Begins the work for a call.
+     * Begins the work for a call whose vote names the stores in which it prepares.
      *
      * @param branch of the coordinator; its participant is this service, by the name that the coordinator has for it
+     * @param storeNumbers returns the number that names the store of a participant: that of {@code branch}, one below it that becomes the
+     *     parent of the participant's branches, or that of a {@link StoreCheck}
      * @param options the timeout is what was left when the call arrived
      * @param calls the participants of this process
      * @param nanoTime monotonic clock, nanoseconds
-     */
-    public SubordinateTransaction(
-            BranchId branch, TransactionOptions options, BranchCalls calls, LongSupplier nanoTime) {
-        this(branch, participant -> branch.branch(), options, calls, nanoTime);
-    }
-
-    /**
-     * Begins the work for a call whose vote names the stores in which it prepares.
-     *
-     * @param storeNumbers returns the number that names the store of a participant: that of {@code branch}, one below it that becomes the
-     *     parent of the participant's branches, or that of a {@link StoreCheck}
      */
     public SubordinateTransaction(
             BranchId branch,

@@ -37,6 +37,7 @@ class SubordinateTransactionTests {
     private volatile long nanos;
     private final SubordinateTransaction transaction = new SubordinateTransaction(
             SELF,
+            participant -> SELF.branch(),
             new TransactionOptions("remote", Duration.ofSeconds(5), Completion.SYNC, true, false),
             new ParticipantCalls(List.of(stock, billing, payment), threads, timer, TestTimeout.LIMIT),
             () -> nanos);

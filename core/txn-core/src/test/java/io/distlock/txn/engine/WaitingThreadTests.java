@@ -171,7 +171,8 @@ class WaitingThreadTests {
     private TransactionEngine engine(DecisionLog log, Duration parallelFrom, LongSupplier nanoTime) {
         return new TransactionEngine(EngineSetup.of(
                 log,
-                new ParticipantCalls(List.of(stock, billing), threads, timer, Duration.ofSeconds(30), parallelFrom),
+                new ParticipantCalls(
+                        List.of(stock, billing), () -> threads, timer, Duration.ofSeconds(30), parallelFrom),
                 new EngineRuntime(timer, nanoTime, InstantSource.system(), new SplittableRandom(3)),
                 EngineOptions.of("test")));
     }

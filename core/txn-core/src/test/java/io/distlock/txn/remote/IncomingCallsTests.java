@@ -63,6 +63,7 @@ class IncomingCallsTests {
                         new TransactionId("00000000000000a1", "00000000000000b2", number),
                         "2.0000001",
                         "http:inventory"),
+                participant -> "2.0000001",
                 new TransactionOptions("remote", Duration.ofSeconds(5), Completion.SYNC, true, false),
                 services.ofInventory,
                 () -> services.clocks.nanos);

@@ -158,7 +158,8 @@ class UnansweredCallTests {
     void calledServiceVotesWithoutWaitingForItsOwnUnansweredCall() throws Exception {
         BranchId self =
                 new BranchId(new TransactionId("00000000000000a1", "00000000000000b2", 1), "1.0000001", "http:order");
-        SubordinateTransaction transaction = new SubordinateTransaction(self, ORDER, calls, System::nanoTime);
+        SubordinateTransaction transaction =
+                new SubordinateTransaction(self, participant -> self.branch(), ORDER, calls, System::nanoTime);
         transaction.enlist("database");
         outgoing.open(transaction, "stock").failed(new IOException("Read timed out"));
 

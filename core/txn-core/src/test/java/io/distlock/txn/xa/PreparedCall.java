@@ -38,6 +38,7 @@ final class PreparedCall {
     static Transaction begin(XaParticipant participant, ScheduledExecutorService threads) {
         return new SubordinateTransaction(
                 CALL,
+                each -> CALL.branch(),
                 TransactionOptions.of("call").withTimeout(TestTimeout.NEVER),
                 new ParticipantCalls(List.of(participant), threads, threads, TestTimeout.NEVER),
                 System::nanoTime);

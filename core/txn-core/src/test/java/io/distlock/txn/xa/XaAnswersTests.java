@@ -370,6 +370,7 @@ class XaAnswersTests {
     void voteForAnotherServiceKeepsItsSessionUntilAnyInstanceHasFinishedIt() throws Exception {
         SubordinateTransaction part = new SubordinateTransaction(
                 new BranchId(new io.distlock.txn.TransactionId("00000000000000a0", "00000000000000b0", 1), "3", "shop"),
+                participant -> "3",
                 TransactionOptions.of("call"),
                 rig.calls,
                 System::nanoTime);

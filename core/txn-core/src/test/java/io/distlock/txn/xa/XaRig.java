@@ -68,7 +68,7 @@ final class XaRig implements AutoCloseable {
             Duration parallelFrom,
             EngineOptions options) {
         timer.setRemoveOnCancelPolicy(true);
-        calls = new ParticipantCalls(participants, threads, timer, TestTimeout.LIMIT, parallelFrom);
+        calls = new ParticipantCalls(participants, () -> threads, timer, TestTimeout.LIMIT, parallelFrom);
         EngineSetup setup = EngineSetup.of(
                         log,
                         calls,

@@ -74,7 +74,7 @@ final class Distlock implements Transfer {
         Duration parallelFrom = Duration.ofMillis(2);
         return new TransactionEngine(EngineSetup.of(
                 log,
-                new ParticipantCalls(List.of(debits, credits), threads, timer, callTimeout, parallelFrom),
+                new ParticipantCalls(List.of(debits, credits), () -> threads, timer, callTimeout, parallelFrom),
                 new EngineRuntime(timer, System::nanoTime, InstantSource.system(), new SplittableRandom(3)),
                 EngineOptions.of("benchmark")));
     }

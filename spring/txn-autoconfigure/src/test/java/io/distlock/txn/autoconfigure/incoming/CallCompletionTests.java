@@ -71,8 +71,8 @@ class CallCompletionTests {
         when(participants.knows("messages")).thenReturn(true);
         when(participants.prepare(any())).thenReturn(CompletableFuture.completedFuture(vote));
         BranchId branch = new BranchId(new TransactionId("00000000000000a1", "00000000000000b1", 1), "1.7", "stock");
-        SubordinateTransaction call =
-                new SubordinateTransaction(branch, TransactionOptions.of("call"), participants, () -> 0);
+        SubordinateTransaction call = new SubordinateTransaction(
+                branch, participant -> branch.branch(), TransactionOptions.of("call"), participants, () -> 0);
         CallCompletion completion = new CallCompletion(call, participants, Optional.empty());
         CompletableFuture<Integer> outcome = new CompletableFuture<>();
         TransactionSynchronizationManager.initSynchronization();
