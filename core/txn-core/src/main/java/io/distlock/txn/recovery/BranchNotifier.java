@@ -54,20 +54,17 @@ final class BranchNotifier {
     }
 
     /** Sends COMMIT to the pending branches, and records their responses. Never exceptional. */
-    CompletionStage<Void> drive(DecisionRecord decision, Confirmations confirmations) {
-        return CompletableFuture.allOf(confirmations.pending().stream()
-                .map(branch -> tell(branch, Decision.COMMIT, decision)
-                        .thenAccept(response -> {
-                            if (response.isAcknowledged()) {
-                                confirmations.witnessed(branch);
-                            } else if (response.isMissing()) {
-                                confirmations.missing(branch);
-                            } else {
-                                response.failure().ifPresent(failure -> confirmations.failed(branch, failure));
-                            }
-                        })
-                        .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new));
+    CompletionStage<?> drive(DecisionRecord decision, Confirmations confirmations) {
+        return Stages.all(confirmations.pending(), branch -> tell(branch, Decision.COMMIT, decision)
+                .thenAccept(response -> {
+                    if (response.isAcknowledged()) {
+                        confirmations.witnessed(branch);
+                    } else if (response.isMissing()) {
+                        confirmations.missing(branch);
+                    } else {
+                        response.failure().ifPresent(failure -> confirmations.failed(branch, failure));
+                    }
+                }));
     }
 
     /** The result of a command, which is neither acknowledged nor failed if it was deferred. */
