@@ -1,5 +1,6 @@
 package io.distlock.txn.idempotency;
 
+import io.distlock.jdbc.Sql;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.SqlScript;
@@ -10,7 +11,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,9 +56,8 @@ public final class RequestTable {
     }
 
     public void requireReadable() throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SELECT id, name, fingerprint, result, expires_at FROM distlock_txn_request WHERE 1 = 0");
-        }
+        Sql.execute(
+                connection, "SELECT id, name, fingerprint, result, expires_at FROM distlock_txn_request WHERE 1 = 0");
     }
 
     /**

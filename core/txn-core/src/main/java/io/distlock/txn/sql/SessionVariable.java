@@ -1,5 +1,6 @@
 package io.distlock.txn.sql;
 
+import io.distlock.jdbc.Sql;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Connection;
@@ -49,9 +50,7 @@ public record SessionVariable(Kind kind, String name) {
     public void write(Connection connection, Optional<Object> value) throws SQLException {
         if (kind == Kind.MYSQL_DATABASE) {
             Object database = value.orElseThrow(() -> new SQLException("No database selected", "3D000"));
-            try (Statement statement = connection.createStatement()) {
-                statement.execute("USE `" + database.toString().replace("`", "``") + "`");
-            }
+            Sql.execute(connection, "USE `" + database.toString().replace("`", "``") + "`");
             return;
         }
         try (PreparedStatement statement = connection.prepareStatement(

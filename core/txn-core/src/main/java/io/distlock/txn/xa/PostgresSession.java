@@ -2,11 +2,13 @@ package io.distlock.txn.xa;
 
 import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.ReplicaCheck;
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.postgresql.core.BaseConnection;
@@ -65,12 +67,8 @@ final class PostgresSession {
 
     /** The start time of the current transaction, independent of the session's time zone. Begins one if there is none. */
     String transactionStart() throws SQLException {
-        try (Statement statement = driver.createStatement();
-                ResultSet row =
-                        statement.executeQuery("SELECT extract(epoch FROM now())" + ReplicaCheck.ROUTED_AS_WRITE)) {
-            row.next();
-            return row.getString(1);
-        }
+        return Objects.requireNonNull(
+                Sql.text(driver, "SELECT extract(epoch FROM now())" + ReplicaCheck.ROUTED_AS_WRITE, 1));
     }
 
     /** The server assigns an ID to a transaction with its first write or row lock. Only a volatile function can have other effects. */

@@ -3,7 +3,6 @@ package io.distlock.txn.xa;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.SynchronousStandby;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Base64;
@@ -183,12 +182,9 @@ final class PostgresXaResource extends SqlXaResource {
 
     /** As the driver names it. */
     private static String literal(Xid xid) {
-        return "'" + xid.getFormatId() + "_" + base64(xid.getGlobalTransactionId()) + "_"
-                + base64(xid.getBranchQualifier()) + "'";
-    }
-
-    private static String base64(byte[] part) {
-        return new String(Base64.getEncoder().encode(part), StandardCharsets.US_ASCII);
+        Base64.Encoder base64 = Base64.getEncoder();
+        return "'" + xid.getFormatId() + "_" + base64.encodeToString(xid.getGlobalTransactionId()) + "_"
+                + base64.encodeToString(xid.getBranchQualifier()) + "'";
     }
 
     private static int rolledBack(SQLException failure) {

@@ -1,11 +1,10 @@
 package io.distlock.txn.xa.joined;
 
 import io.distlock.jdbc.DatabaseProduct;
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -65,17 +64,11 @@ final class Namespace {
         if (original == null) {
             boolean isPostgres = DatabaseProduct.POSTGRESQL.isBehind(connection);
             original = new Original(
-                    connection.getCatalog(), isPostgres ? searchPath() : connection.getSchema(), isPostgres);
+                    connection.getCatalog(),
+                    isPostgres ? Sql.text(connection, "SHOW search_path", 1) : connection.getSchema(),
+                    isPostgres);
         }
         return original;
-    }
-
-    private String searchPath() throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SHOW search_path")) {
-            row.next();
-            return row.getString(1);
-        }
     }
 
     private void setSearchPath(@Nullable String path) throws SQLException {
