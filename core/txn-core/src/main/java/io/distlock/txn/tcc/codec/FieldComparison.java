@@ -75,15 +75,7 @@ final class FieldComparison {
         if (given instanceof Number || given instanceof CharSequence || given instanceof AtomicBoolean) {
             return given.equals(copy) || given.toString().equals(copy.toString());
         }
-        return given.equals(copy) || !hasOwnEquals(given.getClass());
-    }
-
-    private static boolean hasOwnEquals(Class<?> type) {
-        try {
-            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException(e);
-        }
+        return given.equals(copy) || !ObjectState.hasOwnEquals(given.getClass());
     }
 
     private boolean hasSameFields(Object given, Object copy) {

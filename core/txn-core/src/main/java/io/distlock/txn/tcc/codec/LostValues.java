@@ -89,15 +89,9 @@ final class LostValues {
     private static boolean isSame(Object given, @Nullable Object read) {
         return read != null
                 && given.getClass() == read.getClass()
-                && (given.equals(read) || given.toString().equals(read.toString()) || !hasEquals(given.getClass()));
-    }
-
-    private static boolean hasEquals(Class<?> type) {
-        try {
-            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException(e);
-        }
+                && (given.equals(read)
+                        || given.toString().equals(read.toString())
+                        || !ObjectState.hasOwnEquals(given.getClass()));
     }
 
     private void inMap(String path, Map<?, ?> given, Map<?, ?> read) {

@@ -132,6 +132,14 @@ final class ObjectState {
         }
     }
 
+    static boolean hasOwnEquals(Class<?> type) {
+        try {
+            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     static boolean isProxy(Class<?> type) {
         return type.getName().contains("$$") || isEntityReference(type);
     }
