@@ -8,64 +8,46 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clock of the database, and how the table of branches keeps its times: those of MySQL are UTC, as its type has no zone. Any database
- * that knows standard SQL will do. Stateless.
+ * that knows standard SQL will do. Immutable.
  */
-interface BranchClock {
+final class BranchClock {
 
-    BranchClock STANDARD = new BranchClock() {
+    private static final BranchClock STANDARD = new BranchClock(null);
 
-        @Override
-        public String now() {
-            return "CURRENT_TIMESTAMP";
-        }
+    /** Null for a database that uses standard SQL. */
+    private final @Nullable SqlDialect mySql;
 
-        @Override
-        public Instant get(ResultSet row, int column) throws SQLException {
-            return row.getTimestamp(column).toInstant();
-        }
-
-        @Override
-        public void set(PreparedStatement statement, int index, Instant time) throws SQLException {
-            statement.setTimestamp(index, Timestamp.from(time));
-        }
-    };
+    private BranchClock(@Nullable SqlDialect mySql) {
+        this.mySql = mySql;
+    }
 
     static BranchClock of(Connection connection) throws SQLException {
         try {
             SqlDialect dialect = SqlDialect.of(connection);
-            return dialect.platform().equals("mysql") ? ofMySql(dialect) : STANDARD;
+            return dialect.platform().equals("mysql") ? new BranchClock(dialect) : STANDARD;
         } catch (UnsupportedDatabaseException e) {
             return STANDARD;
         }
     }
 
-    private static BranchClock ofMySql(SqlDialect dialect) {
-        return new BranchClock() {
-
-            @Override
-            public String now() {
-                return dialect.now();
-            }
-
-            @Override
-            public Instant get(ResultSet row, int column) throws SQLException {
-                return dialect.getInstant(row, column);
-            }
-
-            @Override
-            public void set(PreparedStatement statement, int index, Instant time) throws SQLException {
-                dialect.setInstant(statement, index, time);
-            }
-        };
+    /** The present, in a statement. */
+    String now() {
+        return mySql == null ? "CURRENT_TIMESTAMP" : mySql.now();
     }
 
-    /** The present, in a statement. */
-    String now();
+    Instant get(ResultSet row, int column) throws SQLException {
+        return mySql == null ? row.getTimestamp(column).toInstant() : mySql.getInstant(row, column);
+    }
 
-    Instant get(ResultSet row, int column) throws SQLException;
-
-    void set(PreparedStatement statement, int index, Instant time) throws SQLException;
+    void set(PreparedStatement statement, int index, Instant time) throws SQLException {
+        if (mySql == null) {
+            statement.setTimestamp(index, Timestamp.from(time));
+        } else {
+            mySql.setInstant(statement, index, time);
+        }
+    }
 }
