@@ -2,9 +2,7 @@ package io.distlock.txn.tcc;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -50,15 +48,13 @@ public final class TccAnnotations {
     }
 
     /** The class itself, those above it, and then all interfaces. */
-    private static List<Class<?>> above(Class<?> type) {
+    private static Set<Class<?>> above(Class<?> type) {
         Set<Class<?>> classes = new LinkedHashSet<>();
         for (Class<?> level = type; level != null && level != Object.class; level = level.getSuperclass()) {
             classes.add(level);
         }
-        Set<Class<?>> interfaces = new LinkedHashSet<>();
-        classes.forEach(level -> addInterfaces(level, interfaces));
-        List<Class<?>> all = new ArrayList<>(classes);
-        all.addAll(interfaces);
+        Set<Class<?>> all = new LinkedHashSet<>(classes);
+        classes.forEach(level -> addInterfaces(level, all));
         return all;
     }
 
