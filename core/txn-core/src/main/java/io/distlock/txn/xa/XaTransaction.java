@@ -15,7 +15,6 @@ import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -186,16 +185,7 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         return level == null ? OptionalInt.empty() : OptionalInt.of(level);
     }
 
-    /** Limits the row lock waits of statements that are created from now on through an {@link EnlistingDataSource}. */
-    public void limitLockWaits(Duration limit) {
-        lockWaits.limit(limit);
-    }
-
-    /** As {@link #limitLockWaits}, but only once the transaction spans services. It takes precedence. */
-    public void limitLockWaitsAcrossServices(Duration limit) {
-        lockWaits.limitAcrossServices(limit);
-    }
-
+    /** Returns the limits on the row lock waits of statements that are created through an {@link EnlistingDataSource}. */
     public LockWaits lockWaits() {
         return lockWaits;
     }

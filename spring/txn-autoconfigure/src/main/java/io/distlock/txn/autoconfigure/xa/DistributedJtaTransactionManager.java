@@ -251,7 +251,7 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
             if (!guarded && !(definition instanceof FenceTransactionDefinition)) {
                 earlier.suspendedBy(name(definition));
                 if (status.isNewTransaction()) {
-                    transactions.of(current().transaction()).limitLockWaits(SiblingGuard.LOCK_WAIT);
+                    transactions.of(current().transaction()).lockWaits().limit(SiblingGuard.LOCK_WAIT);
                 }
             }
             guarded = true;

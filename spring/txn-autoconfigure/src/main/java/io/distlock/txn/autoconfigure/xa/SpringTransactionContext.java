@@ -60,7 +60,7 @@ final class SpringTransactionContext implements TransactionContext {
     /** What flushes to a resource that joined comes before its vote, and what waits for the outcome comes after it. */
     @Override
     public void seen(XaTransaction transaction) {
-        lockWait.of(transaction.transaction().id()).ifPresent(transaction::limitLockWaitsAcrossServices);
+        lockWait.of(transaction.transaction().id()).ifPresent(transaction.lockWaits()::limitAcrossServices);
         managed(transaction.transaction())
                 .ifPresent(managed -> managed.attach(() -> new JtaWork(transaction, flushFailures, caches, problems)));
         // SQL under a manual binding joins this transaction instead of the bound one.
