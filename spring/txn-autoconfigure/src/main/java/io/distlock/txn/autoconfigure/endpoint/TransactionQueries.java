@@ -25,8 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -254,7 +252,9 @@ record TransactionQueries(
     }
 
     /** All engines have the same participants. Those that share a store are queried in turn, to spare the application's pool. */
-    private Map<String, Query<Branches>> startOnParticipants(InDoubtQuery inDoubt, PendingQuery pending) {
+    private Map<String, Query<Branches>> startOnParticipants(
+            Listing<TransactionParticipant, InDoubtBranch> inDoubt,
+            Listing<PendingMessages, PendingMessages.Pending> pending) {
         Map<String, Query<Branches>> started = new LinkedHashMap<>();
         Map<Object, ReentrantLock> stores = new HashMap<>();
         engines.started().stream()
@@ -291,12 +291,7 @@ record TransactionQueries(
         participants.forEach((name, query) -> results.add(query.await(errors).orElseGet(() -> lastKnown(name))));
         results.forEach(result -> result.inDoubt().forEach(branch -> add(found, branch, log)));
         // Last, so that a backlog of messages cannot push other transactions out of the list.
-        results.forEach(result -> result.messages()
-                .forEach(pending -> merge(
-                        found,
-                        pending.branch().transaction(),
-                        () -> TransactionView.of(log, pending),
-                        view -> view.with(pending))));
+        results.forEach(result -> result.messages().forEach(pending -> add(found, pending, log)));
         return results.stream()
                 .mapToInt(result ->
                         Math.max(result.inDoubt().size(), result.messages().size()))
@@ -314,20 +309,21 @@ record TransactionQueries(
     }
 
     private static void add(Map<String, TransactionView> found, DecisionRecord record, String log) {
-        merge(found, record.transaction(), () -> TransactionView.of(log, record), view -> view.with(record));
+        found.compute(
+                record.transaction().toString(),
+                (id, view) -> view == null ? TransactionView.of(log, record) : view.with(record));
     }
 
     private static void add(Map<String, TransactionView> found, InDoubtBranch branch, String log) {
-        merge(found, branch.branch().transaction(), () -> TransactionView.of(log, branch), view -> view.with(branch));
+        found.compute(
+                branch.branch().transaction().toString(),
+                (id, view) -> view == null ? TransactionView.of(log, branch) : view.with(branch));
     }
 
-    private static void merge(
-            Map<String, TransactionView> found,
-            TransactionId id,
-            Supplier<TransactionView> fresh,
-            UnaryOperator<TransactionView> more) {
-        TransactionView present = found.get(id.toString());
-        found.put(id.toString(), present == null ? fresh.get() : more.apply(present));
+    private static void add(Map<String, TransactionView> found, PendingMessages.Pending pending, String log) {
+        found.compute(
+                pending.branch().transaction().toString(),
+                (id, view) -> view == null ? TransactionView.of(log, pending) : view.with(pending));
     }
 
     private record Decisions(List<DecisionRecord> records, boolean hasMore) {}
@@ -337,14 +333,8 @@ record TransactionQueries(
     private record Branches(List<InDoubtBranch> inDoubt, List<PendingMessages.Pending> messages) {}
 
     @FunctionalInterface
-    private interface PendingQuery {
+    private interface Listing<S, T> {
 
-        List<PendingMessages.Pending> run(PendingMessages messages) throws Exception;
-    }
-
-    @FunctionalInterface
-    private interface InDoubtQuery {
-
-        List<InDoubtBranch> run(TransactionParticipant participant) throws Exception;
+        List<T> run(S source) throws Exception;
     }
 }

@@ -89,33 +89,18 @@ record TransactionView(
         }
 
         Branch known(@Nullable String how, @Nullable Integer times, @Nullable String failure) {
-            return new Branch(
-                    branch,
-                    participant,
-                    target,
-                    how,
-                    times,
-                    failure,
-                    preparedFor,
-                    settleable,
-                    arguments,
-                    argumentsNote,
-                    role);
+            return withProgress(how, times, failure, preparedFor);
         }
 
         Branch inDoubt(Duration since) {
+            String how = state == null || state.equals(UNCONFIRMED) ? PREPARED : state;
+            return withProgress(how, attempts, lastError, since);
+        }
+
+        private Branch withProgress(
+                @Nullable String how, @Nullable Integer times, @Nullable String failure, @Nullable Duration age) {
             return new Branch(
-                    branch,
-                    participant,
-                    target,
-                    state == null || state.equals(UNCONFIRMED) ? PREPARED : state,
-                    attempts,
-                    lastError,
-                    since,
-                    settleable,
-                    arguments,
-                    argumentsNote,
-                    role);
+                    branch, participant, target, how, times, failure, age, settleable, arguments, argumentsNote, role);
         }
 
         Branch asSettleable() {
