@@ -67,18 +67,6 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
         this.placeholders = placeholders;
     }
 
-    @Override
-    public boolean isCandidateClass(Class<?> targetClass) {
-        return isCandidate(targetClass);
-    }
-
-    /** Only looks for the annotation, whose attributes are resolved with the first call, or by the validator. */
-    @Override
-    public boolean hasTransactionAttribute(Method method, @Nullable Class<?> targetClass) {
-        return findAnnotation(method, targetClass == null ? method.getDeclaringClass() : targetClass)
-                .isPresent();
-    }
-
     /** @throws DistributedTransactionConfigurationException if the method cannot run in its transaction */
     @Override
     public @Nullable DistributedTransactionAttribute getTransactionAttribute(
