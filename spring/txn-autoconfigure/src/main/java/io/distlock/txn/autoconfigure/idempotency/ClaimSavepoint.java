@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.jdbc.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
-import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,7 @@ record ClaimSavepoint(Connection connection, @Nullable Savepoint savepoint) {
         try {
             return new ClaimSavepoint(connection, connection.setSavepoint());
         } catch (SQLException rejectedByXaDriver) {
-            execute(connection, SQL); // fails too if there is another cause
+            Sql.execute(connection, SQL); // fails too if there is another cause
             return new ClaimSavepoint(connection, null);
         }
     }
@@ -28,7 +28,7 @@ record ClaimSavepoint(Connection connection, @Nullable Savepoint savepoint) {
     /** Fails if the transaction has ended meanwhile. */
     void rollBack() throws SQLException {
         if (savepoint == null) {
-            execute(connection, "ROLLBACK TO " + SQL);
+            Sql.execute(connection, "ROLLBACK TO " + SQL);
         } else {
             connection.rollback(savepoint);
         }
@@ -36,15 +36,9 @@ record ClaimSavepoint(Connection connection, @Nullable Savepoint savepoint) {
 
     void release() throws SQLException {
         if (savepoint == null) {
-            execute(connection, "RELEASE " + SQL);
+            Sql.execute(connection, "RELEASE " + SQL);
         } else {
             connection.releaseSavepoint(savepoint);
-        }
-    }
-
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
         }
     }
 }

@@ -17,9 +17,7 @@ final class DataAccessScope {
 
     /** Suspends what the call has opened outside its transactional methods, because that may still be in use. */
     DataAccessScope() {
-        TransactionSynchronizationManager.getSynchronizations().stream()
-                .filter(DataAccessScope::isScoped)
-                .forEach(synchronization -> synchronization.beforeCommit(false));
+        flush(false);
         this.outer = Synchronizations.take(DataAccessScope::isScoped);
         outer.forEach(TransactionSynchronization::suspend);
     }

@@ -13,23 +13,21 @@ import javax.sql.DataSource;
 public final class BranchTables {
 
     private final TccManagers managers;
-    private final SchemaInitialization initialization;
     private final List<LocalTransactions> added = new CopyOnWriteArrayList<>();
 
     BranchTables(TccManagers managers) {
         this.managers = managers;
-        this.initialization = managers.initialization();
     }
 
     /** Creates or checks the table in a fixed database, and includes it in the cleanup. */
     public void add(DataSource dataSource) {
-        BranchSchema.prepare(dataSource, initialization);
+        BranchSchema.prepare(dataSource, initialization());
         added.add(new JdbcLocalTransactions(dataSource));
     }
 
     /** Returns whether tables are created at startup. */
     public SchemaInitialization initialization() {
-        return initialization;
+        return managers.initialization();
     }
 
     boolean isEmpty() {
