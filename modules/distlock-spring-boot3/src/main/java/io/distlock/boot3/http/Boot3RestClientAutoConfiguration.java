@@ -2,11 +2,11 @@ package io.distlock.boot3.http;
 
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.DeclaredBeans;
+import io.distlock.txn.autoconfigure.http.OnSpecificBuilderCondition;
 import io.distlock.txn.autoconfigure.http.TargetClients;
 import io.distlock.txn.autoconfigure.http.client.BranchInterceptor;
 import io.distlock.txn.autoconfigure.http.client.RestClients;
 import io.distlock.txn.autoconfigure.http.client.RestTemplateGuard;
-import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -17,14 +17,11 @@ import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.web.client.RestClientCustomizer;
 import org.springframework.boot.web.client.RestTemplateCustomizer;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.client.RestClient;
@@ -72,19 +69,10 @@ public final class Boot3RestClientAutoConfiguration {
     /** Spring Boot's builder classes are final, so the post-processor decorates this bean in place of one that is declared as such. */
     @Bean
     @Primary
-    @Conditional(OnSpecificBuilder.class)
+    @Conditional(OnSpecificBuilderCondition.class)
     @SuppressWarnings("unchecked")
     ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory> httpBranchRequestFactoryBuilder(
             ClientHttpRequestFactoryBuilder<?> builder) {
         return (ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory>) builder;
-    }
-
-    static final class OnSpecificBuilder implements Condition {
-
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return new DeclaredBeans(Objects.requireNonNull(context.getBeanFactory()))
-                    .needsPrimary(ClientHttpRequestFactoryBuilder.class);
-        }
     }
 }

@@ -2,9 +2,9 @@ package io.distlock.boot3.http;
 
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.DeclaredBeans;
+import io.distlock.txn.autoconfigure.http.OnSpecificBuilderCondition;
 import io.distlock.txn.autoconfigure.http.TargetClients;
 import io.distlock.txn.autoconfigure.http.reactive.BranchExchangeFilter;
-import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -14,14 +14,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
 import org.springframework.boot.web.reactive.function.client.WebClientCustomizer;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.http.client.reactive.ClientHttpConnector;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -52,18 +49,9 @@ public final class Boot3WebClientAutoConfiguration {
     /** Spring Boot's builder classes are final, so the post-processor decorates this bean in place of one that is declared as such. */
     @Bean
     @Primary
-    @Conditional(OnSpecificBuilder.class)
+    @Conditional(OnSpecificBuilderCondition.class)
     @SuppressWarnings("unchecked")
     ClientHttpConnectorBuilder<ClientHttpConnector> httpBranchConnectorBuilder(ClientHttpConnectorBuilder<?> builder) {
         return (ClientHttpConnectorBuilder<ClientHttpConnector>) builder;
-    }
-
-    static final class OnSpecificBuilder implements Condition {
-
-        @Override
-        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return new DeclaredBeans(Objects.requireNonNull(context.getBeanFactory()))
-                    .needsPrimary(ClientHttpConnectorBuilder.class);
-        }
     }
 }
