@@ -2,22 +2,21 @@ package io.distlock.txn.autoconfigure.http.client;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
-import java.util.Map;
 import org.springframework.http.HttpHeaders;
-import org.springframework.http.HttpMethod;
 import org.springframework.http.client.BufferingClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.support.HttpRequestWrapper;
 
 /** Buffers a request and its response. Unlike Spring's own wrapper, it passes the attributes on. Confined to one thread. */
-record BufferedRequest(ClientHttpRequest target, ClientHttpRequest buffered) implements ClientHttpRequest {
+final class BufferedRequest extends HttpRequestWrapper implements ClientHttpRequest {
 
-    static ClientHttpRequest of(ClientHttpRequest target) throws IOException {
-        return new BufferedRequest(
-                target,
-                new BufferingClientHttpRequestFactory((uri, method) -> target)
-                        .createRequest(target.getURI(), target.getMethod()));
+    private final ClientHttpRequest buffered;
+
+    BufferedRequest(ClientHttpRequest target) throws IOException {
+        super(target);
+        this.buffered = new BufferingClientHttpRequestFactory((uri, method) -> target)
+                .createRequest(target.getURI(), target.getMethod());
     }
 
     @Override
@@ -33,20 +32,5 @@ record BufferedRequest(ClientHttpRequest target, ClientHttpRequest buffered) imp
     @Override
     public HttpHeaders getHeaders() {
         return buffered.getHeaders();
-    }
-
-    @Override
-    public HttpMethod getMethod() {
-        return target.getMethod();
-    }
-
-    @Override
-    public URI getURI() {
-        return target.getURI();
-    }
-
-    @Override
-    public Map<String, Object> getAttributes() {
-        return target.getAttributes();
     }
 }

@@ -60,7 +60,7 @@ final class StreamingRequestFactory extends InterceptingClientHttpRequestFactory
     private ClientHttpRequest intercepted(URI uri, HttpMethod method, ClientHttpRequestFactory factory) {
         return super.createRequest(uri, method, (target, verb) -> {
             ClientHttpRequest request = factory.createRequest(target, verb);
-            return buffering.test(target, verb) ? BufferedRequest.of(request) : request;
+            return buffering.test(target, verb) ? new BufferedRequest(request) : request;
         });
     }
 
