@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.http;
 import io.distlock.concurrent.DaemonThreads;
 import io.distlock.diagnostics.Problems;
 import io.distlock.spring.ReloadingSslBundle;
+import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.net.Proxy;
 import java.net.ProxySelector;
@@ -77,18 +78,11 @@ public final class TargetClients implements AutoCloseable {
         return current.get();
     }
 
-    /** Says that this thread is about to send a call. */
-    public Sending sending(BranchCall call) {
+    /** Marks the call that this thread is about to send, until the same thread closes the scope. */
+    public Scope sending(BranchCall call) {
         BranchCall outer = current.get();
         current.set(call);
         return outer == null ? current::remove : () -> current.set(outer);
-    }
-
-    /** Until it is closed, on the same thread. */
-    public interface Sending extends AutoCloseable {
-
-        @Override
-        void close();
     }
 
     /** Lets them go; where this Java can, it ends their threads at once. */

@@ -1,11 +1,11 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.OutgoingRequest;
 import io.distlock.txn.autoconfigure.http.TargetClients;
-import io.distlock.txn.autoconfigure.http.TargetClients.Sending;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.io.IOException;
 import java.net.URI;
@@ -86,7 +86,7 @@ public final class BranchInterceptor implements ClientHttpRequestInterceptor, Or
     private ClientHttpResponse send(
             BranchCall call, HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
-        try (Sending sending = clients.get().sending(call)) {
+        try (Scope sending = clients.get().sending(call)) {
             request.getHeaders().set(RemoteHeaders.CONTEXT, call.context());
             call.writes().ifPresent(writes -> request.getHeaders().set(RemoteHeaders.WRITES, writes));
             ClientHttpResponse response =

@@ -42,12 +42,7 @@ final class BufferedServerResponse extends ServerHttpResponseDecorator {
 
     /** Joins and releases the buffers. The result is empty if there are none. */
     static Mono<byte[]> bytesOf(Publisher<? extends DataBuffer> content, int bytesMax) {
-        return DataBufferUtils.join(Flux.from(content), bytesMax).map(buffer -> {
-            byte[] bytes = new byte[buffer.readableByteCount()];
-            buffer.read(bytes);
-            DataBufferUtils.release(buffer);
-            return bytes;
-        });
+        return DataBufferUtils.join(Flux.from(content), bytesMax).map(CompleteResponses::takeBytes);
     }
 
     @Override

@@ -74,7 +74,8 @@ final class CompleteResponses {
                 .build();
     }
 
-    private static byte[] takeBytes(DataBuffer buffer) {
+    /** Copies the content of a buffer, and releases it. */
+    static byte[] takeBytes(DataBuffer buffer) {
         byte[] bytes = new byte[buffer.readableByteCount()];
         buffer.read(bytes);
         DataBufferUtils.release(buffer);
