@@ -169,7 +169,8 @@ final class PermitSearch {
 
     /** A refusal says why; that the time is over the semaphore says better. */
     private void giveUp(@Nullable Throwable cause) {
-        boolean timeIsOver = cause instanceof LockNotAcquiredException && budget.left().isZero();
+        boolean timeIsOver =
+                cause instanceof LockNotAcquiredException && budget.left().isZero();
         result.completeExceptionally(failure.apply(timeIsOver ? null : cause));
     }
 

@@ -51,9 +51,8 @@ record Renewals(LockNodes nodes, SignsOfLife signs, LongSupplier nanoTime) {
         CompletableFuture<?> looks = CompletableFuture.allOf(
                 granted.stream().map(grant -> grant.look(session)).toArray(CompletableFuture[]::new));
         return ZooKeeperFailures.thenOrIfMissing(
-                confirmation,
-                confirmed -> looks.handle((looked, ignored) -> granted),
-                () -> existing(session, granted).thenCompose(left -> confirm(session, left, rounds - 1)));
+                confirmation, confirmed -> looks.handle((looked, ignored) -> granted), () -> existing(session, granted)
+                        .thenCompose(left -> confirm(session, left, rounds - 1)));
     }
 
     private void requireSigns(Session session, long sentNanos) {
