@@ -1,12 +1,8 @@
 package io.distlock.samples.tour;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.ProblemDetail;
 import org.springframework.transaction.UnexpectedRollbackException;
-import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -14,11 +10,9 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** The HTTP API. The exceptions of distlock need no handler, because {@code application.yml} enables problem details. */
+/** The HTTP API. It needs no exception handler, because {@code application.yml} enables problem details. */
 @RestController
 class TourController {
-
-    private static final Logger log = LoggerFactory.getLogger(TourController.class);
 
     private final CounterService counters;
     private final OrderService orders;
@@ -65,14 +59,11 @@ class TourController {
             requireBalance(stock, order.item(), order.quantity());
             requireBalance(accounts, order.customer(), order.total());
             throw rolledBack;
+        } catch (DataAccessException rolledBack) { // a 503 invites a retry, which is safe only here
+            throw new ResponseStatusException(
+                    HttpStatus.SERVICE_UNAVAILABLE, "The order was not placed, because Redis has failed", rolledBack);
         }
         return new Remaining(stock.balance(order.item()), accounts.balance(order.customer()));
-    }
-
-    @ExceptionHandler
-    ProblemDetail redisFailed(DataAccessException failure) {
-        log.warn("A request has failed in Redis", failure);
-        return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "Redis is unavailable");
     }
 
     /** Explains a veto that a retry would meet again. */

@@ -66,7 +66,7 @@ class TourDemoIT {
     }
 
     @Test
-    void requestsGet503WhileRedisIsDown() throws Exception {
+    void orderGets503WhileRedisIsDown() throws Exception {
         try (ConfigurableApplicationContext context = run()) {
             String url = "http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port");
 
