@@ -179,6 +179,24 @@ class RemoteGrantTests {
     }
 
     @Test
+    void holdLimitAppliesOnlyUntilTheNextHolderRemovesIt() {
+        grant.holdUntil(seconds(5));
+        assertThat(grant.hasHoldLimit()).isTrue();
+
+        grant.holdUntil(LeaseRules.NEVER);
+        assertThat(grant.hasHoldLimit()).isFalse();
+    }
+
+    @Test
+    void renewalIsInProgressUntilItsResponse() {
+        grant.renewalSent(seconds(10));
+        assertThat(grant.isRenewing()).isTrue();
+
+        grant.renewalAnswered();
+        assertThat(grant.isRenewing()).isFalse();
+    }
+
+    @Test
     void grantThatIsInUseAgainNoLongerCountsAsIdle() {
         grant.keepUntil(seconds(1));
         assertThat(grant.isKept()).isTrue();

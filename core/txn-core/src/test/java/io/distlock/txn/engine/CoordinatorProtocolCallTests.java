@@ -35,6 +35,17 @@ class CoordinatorProtocolCallTests extends CoordinatorProtocolFixture {
     }
 
     @Test
+    void failureOfAnOptionalCallDoesNotMarkTheTransactionForRollback() {
+        givenPrepared(STOCK);
+        protocol.enlistCall(CALL);
+        protocol.makeOptional(CALL);
+
+        protocol.failed(CALL, failure);
+
+        assertThat(protocol.rollbackCause()).isEmpty();
+    }
+
+    @Test
     void responseCanBeTheLastVote() {
         protocol.enlistCall(CALL);
         protocol.commit();

@@ -35,6 +35,15 @@ class CoordinatorProtocolDecisionTests extends CoordinatorProtocolFixture {
     }
 
     @Test
+    void abortAfterAnUnansweredProposalHasThatFailureAsItsCause() {
+        givenDeciding();
+        protocol.recordCommitUnanswered(failure);
+
+        assertRollsBack(protocol.recordCommitAnswered(new Decided(ABORT)), STOCK, BILLING);
+        assertThat(rollbackCause()).hasMessageContaining(ABORT.writer()).hasCause(failure);
+    }
+
+    @Test
     void deadlineAndLateVotesCannotRollBackAProposedCommit() {
         givenDeciding();
 

@@ -37,6 +37,21 @@ class CoordinatorProtocolLastResourceTests extends CoordinatorProtocolFixture {
     }
 
     @Test
+    void withdrawnLocalTransactionLeavesTheDecisionToTheLog() {
+        givenPrepared(STOCK, BILLING);
+        protocol.withdrawLocal();
+
+        assertThat(protocol.commit()).containsExactly(new RecordCommit(BOTH, 1));
+    }
+
+    @Test
+    void localTransactionCannotBeWithdrawnOnceTheCommitHasBegun() {
+        givenDeciding();
+
+        assertThatIllegalStateException().isThrownBy(protocol::withdrawLocal);
+    }
+
+    @Test
     void localCommitIsTheDecision() {
         givenPrepared(STOCK, BILLING);
 

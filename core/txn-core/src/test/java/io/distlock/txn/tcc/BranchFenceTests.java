@@ -11,6 +11,7 @@ import io.distlock.txn.tcc.BranchFence.Attempt;
 import io.distlock.txn.tcc.BranchFence.Guard;
 import io.distlock.txn.tcc.BranchFence.Returned;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -151,6 +152,29 @@ class BranchFenceTests {
         assertThatThrownBy(() -> localTx.confirm(branch, confirm)).isInstanceOf(HeuristicException.class);
 
         assertThat(fixture.calls).containsExactly("try", "cancel");
+    }
+
+    @Test
+    void tryWithUnchangedArgumentsNeedsNoUpdate() throws Exception {
+        localTx.attempt(first, fixture::onTry, cancel);
+
+        assertThat(fixture.state()).contains(BranchState.TRIED);
+        assertThat(fixture.statements).isNotEmpty().noneMatch(sql -> sql.startsWith("UPDATE"));
+    }
+
+    @Test
+    void tryWhoseChangedArgumentsFindNoRowIsRolledBack() throws Exception {
+        fixture.beforeUpdate.add(() -> {
+            try (Statement statement = fixture.transactions.connection().createStatement()) {
+                statement.executeUpdate("DELETE FROM distlock_txn_branch");
+            }
+        });
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> localTx.attempt(first, () -> new Returned("receipt", "changed"), cancel))
+                .withMessageContaining("another branch table");
+
+        assertThat(fixture.state()).isEmpty();
     }
 
     @Test
