@@ -24,6 +24,7 @@ final class HandlerPublishers implements HandlerAdapter, Ordered {
 
     private final ObjectProvider<HandlerAdapter> adapters;
 
+    @SuppressWarnings("NullAway") // the registry treats null as an absent value
     HandlerPublishers(ObjectProvider<HandlerAdapter> adapters) {
         this.adapters = adapters;
         ContextRegistry.getInstance().registerThreadLocalAccessor(KEY, ManualBindingCheck.PUBLISHER);
