@@ -154,12 +154,13 @@ class BranchFenceTests {
         assertThat(fixture.calls).containsExactly("try", "cancel");
     }
 
-    @Test
-    void tryWithUnchangedArgumentsNeedsNoUpdate() throws Exception {
-        localTx.attempt(first, fixture::onTry, cancel);
+    @ParameterizedTest
+    @EnumSource
+    void tryDoesNotStoreUnchangedArgumentsAgain(Fence kind) throws Exception {
+        fixture.fence(kind).attempt(first, fixture::onTry, cancel);
 
         assertThat(fixture.state()).contains(BranchState.TRIED);
-        assertThat(fixture.statements).isNotEmpty().noneMatch(sql -> sql.startsWith("UPDATE"));
+        assertThat(fixture.statements).isNotEmpty().noneMatch(sql -> sql.contains("SET arguments"));
     }
 
     @Test
