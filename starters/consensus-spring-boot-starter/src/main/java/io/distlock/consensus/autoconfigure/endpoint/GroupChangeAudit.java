@@ -2,7 +2,6 @@ package io.distlock.consensus.autoconfigure.endpoint;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.audit.listener.AuditApplicationEvent;
@@ -15,6 +14,7 @@ record GroupChangeAudit(ApplicationEventPublisher publisher) {
 
     private static final Logger log = LoggerFactory.getLogger(GroupChangeAudit.class);
 
+    @SuppressWarnings("NullAway") // JDK 17 and 25 read different null annotations for the data of an audit event
     void record(String user, String group, GroupChange change) {
         log.warn(
                 "Consensus group '{}': {} {} by {}: {}; reason: {}",
@@ -24,7 +24,7 @@ record GroupChangeAudit(ApplicationEventPublisher publisher) {
                 printable(user),
                 change.outcome(),
                 printable(change.reason()));
-        Map<String, @Nullable Object> data = new HashMap<>(Map.of(
+        Map<String, Object> data = new HashMap<>(Map.of(
                 "group", group, "action", change.action(), "reason", change.reason(), "outcome", change.outcome()));
         if (change.node() != null) {
             data.put("node", change.node());
