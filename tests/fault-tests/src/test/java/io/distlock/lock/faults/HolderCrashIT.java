@@ -31,7 +31,7 @@ class HolderCrashIT {
             holder.send("acquire", "first", "crash", lease.toMillis(), TestTimeout.LIMIT.toMillis());
             long firstToken = holder.await("acquired", "first").number("token");
             CompletableFuture<Grant> waiting = nodes.start(server.address()).acquireAsync(request);
-            server.awaitWaiting(request.key(), waiting);
+            server.awaitWaiting(request, waiting);
 
             long killed = holder.kill();
             Grant next = waiting.get(TestTimeout.SECONDS, TimeUnit.SECONDS);

@@ -2,6 +2,7 @@ package io.distlock.lock.faults;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.LockKey;
+import io.distlock.lock.LockRequest;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
@@ -48,9 +49,14 @@ interface LockServer extends AutoCloseable {
         await(processes + " processes wait for " + key, () -> waiting(key) == processes);
     }
 
-    /** Waits until the first process stands in the queue; or has the lock, as its holder was too slow to keep a short lease. */
-    default void awaitWaiting(LockKey key, Future<?> first) {
-        await("a process waits for " + key, () -> first.isDone() || waiting(key) == 1);
+    /**
+     * Waits until the request is queued for one of its locks, or has completed. A slow holder can lose any of its short leases and keep the
+     * others.
+     */
+    default void awaitWaiting(LockRequest request, Future<?> acquisition) {
+        await(
+                "a process waits for one of " + request.keys(),
+                () -> acquisition.isDone() || request.keys().stream().anyMatch(key -> waiting(key) == 1));
     }
 
     default void awaitEmpty() {

@@ -75,7 +75,7 @@ class SeveralKeysIT {
             long firstToken = holder.await("acquired", "first").number("token");
             LockRequest request = LockWorker.request("b,c,a").withWaitTime(TestTimeout.NEVER);
             CompletableFuture<Grant> waiting = nodes.start(server.address()).acquireAsync(request);
-            server.awaitWaiting(request.key(), waiting);
+            server.awaitWaiting(request, waiting);
 
             long killed = holder.kill();
             Grant next = waiting.get(TestTimeout.SECONDS, TimeUnit.SECONDS);
