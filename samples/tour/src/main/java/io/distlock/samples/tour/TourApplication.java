@@ -1,9 +1,7 @@
 package io.distlock.samples.tour;
 
-import io.lettuce.core.ClientOptions.DisconnectedBehavior;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.boot.data.redis.autoconfigure.LettuceClientOptionsBuilderCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
@@ -23,11 +21,5 @@ public class TourApplication {
     @Bean
     Ledger accounts(StringRedisTemplate redis) {
         return new Ledger("accounts", redis);
-    }
-
-    /** By default, Lettuce queues commands while Redis is down, so each call of a ledger would wait for its timeout. */
-    @Bean
-    LettuceClientOptionsBuilderCustomizer rejectCommandsWhileDisconnected() {
-        return options -> options.disconnectedBehavior(DisconnectedBehavior.REJECT_COMMANDS);
     }
 }

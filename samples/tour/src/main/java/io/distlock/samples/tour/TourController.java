@@ -1,5 +1,7 @@
 package io.distlock.samples.tour;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.http.HttpStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -13,6 +15,8 @@ import org.springframework.web.server.ResponseStatusException;
 /** The HTTP API. It needs no exception handler, because {@code application.yml} enables problem details. */
 @RestController
 class TourController {
+
+    private static final Logger log = LoggerFactory.getLogger(TourController.class);
 
     private final CounterService counters;
     private final OrderService orders;
@@ -54,16 +58,23 @@ class TourController {
     @PostMapping("/orders")
     Remaining place(@RequestBody Order order) {
         try {
+            placeOrExplain(order);
+        } catch (DataAccessException rolledBack) { // a 503 invites a retry, which is safe only here
+            log.warn("An order was rolled back, because Redis has failed", rolledBack);
+            throw new ResponseStatusException(
+                    HttpStatus.SERVICE_UNAVAILABLE, "The order was not placed, because Redis has failed", rolledBack);
+        }
+        return new Remaining(stock.balance(order.item()), accounts.balance(order.customer()));
+    }
+
+    private void placeOrExplain(Order order) {
+        try {
             orders.place(order);
         } catch (UnexpectedRollbackException rolledBack) {
             requireBalance(stock, order.item(), order.quantity());
             requireBalance(accounts, order.customer(), order.total());
             throw rolledBack;
-        } catch (DataAccessException rolledBack) { // a 503 invites a retry, which is safe only here
-            throw new ResponseStatusException(
-                    HttpStatus.SERVICE_UNAVAILABLE, "The order was not placed, because Redis has failed", rolledBack);
         }
-        return new Remaining(stock.balance(order.item()), accounts.balance(order.customer()));
     }
 
     /** Explains a veto that a retry would meet again. */
