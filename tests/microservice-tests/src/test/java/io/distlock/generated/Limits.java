@@ -6,6 +6,7 @@ import io.distlock.generated.Options.Listener;
 import io.distlock.generated.Options.Manager;
 import io.distlock.generated.Options.View;
 import java.util.List;
+import org.springframework.transaction.annotation.Propagation;
 
 /** Selects the programs that are correct alone, and avoid the limits that the manual states. Stateless. */
 final class Limits {
@@ -38,6 +39,12 @@ final class Limits {
         // Work that a manager which is not a bean suspends still joins, so other independent work would wait for its
         // row.
         if (step.is("updateRow") && position.isSuspendedBy(Manager.OWN_JPA, Manager.OWN_JDBC)) {
+            return true;
+        }
+        // Where it has no transaction to suspend, such a manager's NOT_SUPPORTED leaves no trace, and joins.
+        if (step.hasAny(Propagation.NOT_SUPPORTED)
+                && step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC)
+                && !position.hasTransaction()) {
             return true;
         }
         // As in one enclosing transaction, such a manager's rollback does not clear an open-in-view session.
