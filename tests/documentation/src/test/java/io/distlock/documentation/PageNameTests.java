@@ -28,7 +28,7 @@ class PageNameTests {
 
     @Test
     void onlyThePagesAboutUpgradesNameReleases() {
-        List<String> releases = Pattern.compile("(?<=`)[0-9a-f]{7}(?=[0-9a-f]?`)")
+        List<String> releases = Pattern.compile("(?<=`)[0-9a-f]{7}(?=[0-9a-f]{0,2}`)")
                 .matcher(Repository.read(Repository.ROOT.resolve("docs/contributing/stored-formats.md")))
                 .results()
                 .map(MatchResult::group)
