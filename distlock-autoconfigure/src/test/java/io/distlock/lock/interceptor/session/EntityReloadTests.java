@@ -467,6 +467,24 @@ class EntityReloadTests {
     }
 
     @Test
+    void loadedEmptyCollectionsStayEmpty() {
+        shop.inTransaction(() -> {
+            Cart cart = new Cart();
+            cart.id = 1;
+            entities.persist(cart);
+            entities.flush();
+
+            caches.refresh();
+
+            assertThat(cart.lines).isEmpty();
+            assertThat(cart.counts).isEmpty();
+            cart.tags.add("first");
+        });
+
+        shop.rival(Cart.class, 1, cart -> assertThat(cart.tags).containsExactly("first"));
+    }
+
+    @Test
     void loopOverACollectionCanLockForEachElement() {
         shop.inTransaction(() -> {
             for (Line line : cart().lines) {
