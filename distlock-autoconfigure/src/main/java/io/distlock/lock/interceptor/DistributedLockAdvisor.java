@@ -62,6 +62,7 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor implem
         this.data = SingletonSupplier.of(() -> new LockedData(
                 annotatedLocks,
                 SpringTransactions.arePresent() ? new SpringAfterTransaction() : AfterTransaction.NEVER,
+                this.parts.obtain().sessions(),
                 problems.get()));
         this.advice = SingletonSupplier.of(
                 () -> new DistributedLockInterceptor(this.parts.obtain(), annotatedLocks, data(), attempts));

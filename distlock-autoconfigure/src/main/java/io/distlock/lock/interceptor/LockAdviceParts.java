@@ -5,6 +5,7 @@ import io.distlock.lock.interceptor.call.WorkObserver;
 import io.distlock.lock.interceptor.call.WorkThreads;
 import io.distlock.lock.interceptor.operation.LockOperationSource;
 import io.distlock.lock.interceptor.optimistic.OptimisticSupport;
+import io.distlock.lock.interceptor.session.SessionCaches;
 import java.util.function.Supplier;
 
 /**
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  * @param operations reads the annotations
  * @param threads run work whose lock comes when its caller has gone on
  * @param observer asked for when the first annotated method is called; is told of each call that has its lock
+ * @param sessions makes reads under a lock fresh
  * @param problems the reporter of the application
  */
 public record LockAdviceParts(
@@ -23,4 +25,5 @@ public record LockAdviceParts(
         LockOperationSource operations,
         WorkThreads threads,
         Supplier<WorkObserver> observer,
+        SessionCaches sessions,
         Problems problems) {}

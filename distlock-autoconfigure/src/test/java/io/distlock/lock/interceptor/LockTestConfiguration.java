@@ -9,6 +9,7 @@ import io.distlock.lock.interceptor.operation.LockOperationSource;
 import io.distlock.lock.interceptor.operation.LockSettings;
 import io.distlock.lock.interceptor.optimistic.OptimisticSupport;
 import io.distlock.lock.interceptor.optimistic.SpringTransactions;
+import io.distlock.lock.interceptor.session.SessionCaches;
 import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.spel.ExpressionVariables;
@@ -53,7 +54,7 @@ class LockTestConfiguration {
                             stores.asked = store;
                             return manager;
                         },
-                        OptimisticSupport.of(store -> versions),
+                        OptimisticSupport.of(store -> versions, new SessionCaches(beans)),
                         new LockOperationSource(
                                 name -> settings.byName.getOrDefault(name, LockSettings.NONE),
                                 environment::resolveRequiredPlaceholders,
@@ -63,6 +64,7 @@ class LockTestConfiguration {
                         new WorkThreads(
                                 Runnable::run, work -> work), // a test that brings a lock sees at once what follows
                         () -> WorkObserver.NONE,
+                        new SessionCaches(beans),
                         ApplicationProblems.of(beans)));
     }
 

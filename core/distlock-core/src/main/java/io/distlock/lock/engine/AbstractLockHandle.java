@@ -83,9 +83,13 @@ abstract class AbstractLockHandle implements LockHandle, Retainable {
         return isReleaseRequested;
     }
 
+    final synchronized boolean hasReleaseBegun() {
+        return isReleaseRequested && extensions == 0;
+    }
+
     /** Postpones the release until {@link #endExtension}. Returns false if the release has already begun. */
     final synchronized boolean extend() {
-        if (isReleaseRequested && extensions == 0) {
+        if (hasReleaseBegun()) {
             return false;
         }
         extensions++;

@@ -57,6 +57,11 @@ public final class Acquisition {
         return handle.isReleaseRequested();
     }
 
+    /** Whether its owner has released it, and nothing extends it. */
+    public boolean isReleased() {
+        return handle.hasReleaseBegun();
+    }
+
     /** Adds an action that runs on the releasing thread, while the lock can still be extended. */
     public void beforeRelease(Runnable action) {
         beforeRelease.updateAndGet(earlier -> earlier == null

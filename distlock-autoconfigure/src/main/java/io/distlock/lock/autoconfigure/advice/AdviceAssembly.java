@@ -11,6 +11,7 @@ import io.distlock.lock.interceptor.optimistic.ConflictRetries;
 import io.distlock.lock.interceptor.optimistic.OptimisticSupport;
 import io.distlock.lock.interceptor.optimistic.SpringTransactions;
 import io.distlock.lock.interceptor.optimistic.VersionManagers;
+import io.distlock.lock.interceptor.session.SessionCaches;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.spel.ExpressionVariables;
 import org.springframework.beans.factory.BeanFactory;
@@ -30,9 +31,10 @@ final class AdviceAssembly {
         ObjectProvider<WorkObserver> observers = beans.getBeanProvider(WorkObserver.class);
         ObjectProvider<TaskDecorator> decorators = beans.getBeanProvider(TaskDecorator.class);
         Problems problems = ApplicationProblems.of(beans);
+        SessionCaches sessions = new SessionCaches(beans);
         return new LockAdviceParts(
                 SingletonSupplier.of(managers::getObject),
-                optimistic(beans),
+                optimistic(beans, sessions),
                 new LockOperationSource(
                         name -> properties.getObject().settings(name),
                         environment::resolveRequiredPlaceholders,
@@ -41,14 +43,15 @@ final class AdviceAssembly {
                         problems),
                 WorkThreads.create(work -> decorated(work, decorators)),
                 SingletonSupplier.of(() -> observers.getIfAvailable(() -> WorkObserver.NONE)),
+                sessions,
                 problems);
     }
 
-    private static OptimisticSupport optimistic(BeanFactory beans) {
+    private static OptimisticSupport optimistic(BeanFactory beans, SessionCaches sessions) {
         ObjectProvider<VersionManagers> versions = beans.getBeanProvider(VersionManagers.class);
         ObjectProvider<ConflictRetries> retries = beans.getBeanProvider(ConflictRetries.class);
         OptimisticSupport support =
-                OptimisticSupport.of(store -> versions.getObject().get(store));
+                OptimisticSupport.of(store -> versions.getObject().get(store), sessions);
         ConflictRetries ours = support.retries();
         return support.withRetries(
                 (name, options) -> retries.getIfAvailable(() -> ours).begin(name, options));

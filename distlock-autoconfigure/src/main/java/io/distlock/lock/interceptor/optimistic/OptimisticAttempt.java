@@ -25,6 +25,7 @@ public final class OptimisticAttempt {
     private boolean unknown;
     private boolean worksUnderMark;
     private boolean outlived;
+    private boolean hasEnded;
 
     OptimisticAttempt(VersionManager manager, VersionedResource resource, long version) {
         this.manager = manager;
@@ -71,6 +72,10 @@ public final class OptimisticAttempt {
 
     boolean hasMarked() {
         return mark != null;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
     }
 
     /** After the end: whether others may have begun before it. */
@@ -122,6 +127,7 @@ public final class OptimisticAttempt {
 
     /** Publishes the next version, unless a commit may still take effect. */
     public void end() {
+        hasEnded = true;
         if (mark == null) {
             return;
         }

@@ -12,10 +12,10 @@ public record OptimisticSupport(
         RetryQueues queues) {
 
     /** Real time, and our own retries. */
-    public static OptimisticSupport of(VersionManagers managers) {
+    public static OptimisticSupport of(VersionManagers managers, SessionCaches sessions) {
         VersionRuntime runtime = VersionRuntime.system();
         return new OptimisticSupport(
-                managers, ConflictRetries.jittered(runtime.random()), runtime, new SessionCaches(), new RetryQueues());
+                managers, ConflictRetries.jittered(runtime.random()), runtime, sessions, new RetryQueues());
     }
 
     /** The same, with other retries. */

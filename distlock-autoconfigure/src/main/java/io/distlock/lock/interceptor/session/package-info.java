@@ -1,5 +1,5 @@
 /**
- * Keeps data that a session cached before a lock was acquired from being written back.
+ * Makes reads under a lock fresh, and keeps data that a session cached before it from being written back.
  *
  * <p>Internal: all.
  */

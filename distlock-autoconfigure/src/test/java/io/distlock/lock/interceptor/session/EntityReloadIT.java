@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.session;
 
+import static io.distlock.lock.interceptor.session.Shop.acquireHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -25,8 +26,6 @@ class EntityReloadIT {
     private static HikariDataSource pool;
     private static Shop shop;
 
-    private final SessionCaches caches = new SessionCaches();
-
     @BeforeAll
     static void start() {
         postgres = PostgresServer.start();
@@ -49,7 +48,7 @@ class EntityReloadIT {
         Callable<Object> request = Executors.callable(() -> shop.inView(() -> {
             Item pen = shop.entities.find(Item.class, "pen");
             synchronized (lock) {
-                caches.refresh();
+                acquireHandle();
                 shop.inTransaction(() -> pen.pieces++);
             }
         }));
@@ -76,20 +75,21 @@ class EntityReloadIT {
 
         shop.inView(() -> {
             shop.inTransaction(this::article);
+            Article article = article();
             shop.rival(Article.class, 0, other -> other.views++);
-            caches.refresh();
+            acquireHandle();
             shop.inTransaction(() -> article().views++);
 
             shop.rival(Article.class, 0, other -> other.body += "b");
             shop.inTransaction(() -> {
-                caches.refresh();
+                acquireHandle();
                 article().body += "c";
             });
 
             shop.rival(Article.class, 0, other -> other.body += "d");
-            caches.refresh();
+            acquireHandle();
             assertThatExceptionOfType(OptimisticLockingFailureException.class)
-                    .isThrownBy(() -> shop.inTransaction(() -> article().views++));
+                    .isThrownBy(() -> shop.inTransaction(() -> article.views++));
         });
 
         shop.rival(Article.class, 0, article -> {

@@ -1,5 +1,7 @@
 package io.distlock.lock.interceptor.session;
 
+import static io.distlock.lock.interceptor.session.Shop.acquireFor;
+import static io.distlock.lock.interceptor.session.Shop.acquireHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -30,6 +32,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
@@ -43,13 +46,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** In each test, {@code refresh} stands for the acquisition of a lock, and the rival for its previous holder. */
+/** Covers mappings. The rival of each test stands for the previous holder of the lock. */
 @Tag("slow")
 class EntityReloadTests {
 
     private static Shop shop;
 
-    private final SessionCaches caches = new SessionCaches();
     private final EntityManager entities = shop.entities;
 
     @BeforeAll
@@ -112,8 +114,8 @@ class EntityReloadTests {
             Item pen = item("pen");
             rivalTakesPen();
 
-            caches.refresh();
-            caches.refresh();
+            acquireHandle();
+            acquireHandle();
             shop.inTransaction(() -> item("pen").pieces--);
 
             assertThat(item("pen")).isSameAs(pen);
@@ -132,7 +134,7 @@ class EntityReloadTests {
             rivalTakesPen();
             shop.statements.clear();
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(shop.statements).allMatch(sql -> sql.startsWith("select"));
             item("pen").pieces--;
@@ -149,7 +151,7 @@ class EntityReloadTests {
         assertConflict(() -> {
             item("pen").pieces -= 3;
             rivalTakesPen();
-            caches.refresh();
+            acquireHandle();
         });
 
         assertThat(pens()).isEqualTo(9);
@@ -160,7 +162,7 @@ class EntityReloadTests {
         shop.inTransaction(() -> {
             entities.find(Account.class, 0);
             shop.rival(Account.class, 0, account -> account.balance++);
-            caches.refresh();
+            acquireHandle();
             shop.statements.clear();
         });
 
@@ -176,7 +178,7 @@ class EntityReloadTests {
             Item proxy = entities.getReference(Item.class, "pen");
             shop.statements.clear();
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(shop.statements).isEmpty();
             assertThat(Hibernate.isInitialized(proxy)).isFalse();
@@ -190,7 +192,7 @@ class EntityReloadTests {
             assertThat(proxy.pieces()).isEqualTo(10);
             rivalTakesPen();
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(proxy.pieces()).isEqualTo(9);
         });
@@ -206,7 +208,7 @@ class EntityReloadTests {
             shop.rival(Account.class, 0, other -> other.balance = 7);
             shop.rival(Cart.class, 0, cart -> cart.tags.add("big"));
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(account.balance).isEqualTo(7);
             assertThat(cart().tags).hasSize(2);
@@ -223,7 +225,7 @@ class EntityReloadTests {
             int before = account.balance;
             shop.rival(Account.class, 0, other -> other.balance += 20);
 
-            caches.refresh();
+            acquireHandle();
             assertThat(account.balance).isEqualTo(before + 20);
             account.balance = before + 10;
         });
@@ -234,7 +236,7 @@ class EntityReloadTests {
         assertConflict(() -> {
             entities.find(Account.class, 0).holder = "Ann";
             shop.rival(Account.class, 0, other -> other.balance += 20);
-            caches.refresh();
+            acquireHandle();
         });
     }
 
@@ -243,7 +245,7 @@ class EntityReloadTests {
         assertConflict(() -> {
             entities.find(Account.class, 0, LockModeType.OPTIMISTIC);
             shop.rival(Account.class, 0, other -> other.balance += 20);
-            caches.refresh();
+            acquireHandle();
         });
     }
 
@@ -254,7 +256,7 @@ class EntityReloadTests {
             assertThat(tags.next()).isEqualTo("red");
             shop.rival(Cart.class, 0, other -> other.tags.add("big"));
 
-            caches.refresh();
+            acquireHandle();
             tags.remove();
         });
     }
@@ -268,7 +270,7 @@ class EntityReloadTests {
                     .orElseThrow();
             shop.rival(Account.class, 0, other -> other.balance = 7);
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(account.balance).isEqualTo(7);
         });
@@ -289,7 +291,7 @@ class EntityReloadTests {
                 other.total = 4;
             });
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(cart.address.city).isEqualTo("Rome");
             assertThat(cart.address.sample).isSameAs(item("ink"));
@@ -310,7 +312,7 @@ class EntityReloadTests {
         assertConflict(() -> {
             Address address = cart().address;
             shop.rival(Cart.class, 0, cart -> cart.address.city = "Rome");
-            caches.refresh();
+            acquireHandle();
             address.city = "Bern";
         });
     }
@@ -331,7 +333,7 @@ class EntityReloadTests {
                 other.slot = session.find(Slot.class, new SlotId(0, 0));
             });
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(Hibernate.isInitialized(cart.favorite)).isFalse();
             assertThat(cart.favorite).isSameAs(item("ink"));
@@ -355,7 +357,7 @@ class EntityReloadTests {
             shop.rival(Cart.class, 0, other -> other.favorite = null);
             shop.rival(Coupon.class, 0, coupon -> coupon.active = false);
 
-            caches.refresh();
+            acquireHandle();
             cart.total++;
         });
 
@@ -380,7 +382,7 @@ class EntityReloadTests {
                 shop.inTransaction(() -> bill.accept(entities));
             }
 
-            caches.refresh();
+            acquireHandle();
             shop.inTransaction(() -> cart.total = ++cart.invoice.amount);
         });
 
@@ -396,7 +398,7 @@ class EntityReloadTests {
                 other.options.limit = 5;
             });
 
-            caches.refresh();
+            acquireHandle();
             cart.notes.words.add("second");
             cart.options.limit++;
         });
@@ -426,7 +428,7 @@ class EntityReloadTests {
                 session.find(Remark.class, 0).likes = 5;
             });
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(List.of(truck.trips, truck.cargo, slot.pieces, cart().invoice.amount, remark.likes))
                     .containsExactly(1, 2, 3, 4, 5);
@@ -448,7 +450,7 @@ class EntityReloadTests {
                 other.parcels.add(new Parcel(1));
             });
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(cart.lines).extracting(line -> line.id).containsExactlyInAnyOrder(2, 3);
             assertThat(cart.steps).containsExactly("ship", "pack");
@@ -474,7 +476,7 @@ class EntityReloadTests {
             entities.persist(cart);
             entities.flush();
 
-            caches.refresh();
+            acquireHandle();
 
             assertThat(cart.lines).isEmpty();
             assertThat(cart.counts).isEmpty();
@@ -489,7 +491,7 @@ class EntityReloadTests {
         shop.inTransaction(() -> {
             for (Line line : cart().lines) {
                 shop.rival(Cart.class, 0, other -> Line.add(other, line.id + 10));
-                caches.refresh();
+                acquireHandle();
                 line.quantity++;
             }
         });
@@ -509,12 +511,12 @@ class EntityReloadTests {
 
         shop.inTransaction(() -> {
             change.run();
-            caches.refresh();
+            acquireHandle();
         });
         assertConflict(() -> {
             change.run();
             shop.rival(Cart.class, 0, other -> other.tags.add("big"));
-            caches.refresh();
+            acquireHandle();
         });
 
         shop.rival(Cart.class, 0, cart -> assertThat(cart.tags).containsExactlyInAnyOrder("red", "mine", "big"));
@@ -525,13 +527,13 @@ class EntityReloadTests {
         shop.inTransaction(() -> {
             item("ink");
             shop.rival(session -> session.remove(session.find(Item.class, "ink")));
-            caches.refresh();
+            acquireHandle();
             item("pen").pieces--;
         });
         assertConflict(() -> {
             Item filler = item("filler0");
             shop.rival(session -> session.remove(session.find(Item.class, "filler0")));
-            caches.refresh();
+            acquireHandle();
             filler.pieces--;
         });
 
@@ -540,17 +542,14 @@ class EntityReloadTests {
 
     @Test
     void rowThatARestrictionHidesIsNotOverwritten() {
-        assertThatExceptionOfType(OptimisticLockingFailureException.class)
-                .isThrownBy(() -> shop.inView(() -> {
-                    Coupon coupon = entities.find(Coupon.class, 0);
-                    shop.rival(Coupon.class, 0, other -> other.active = false);
-                    caches.refresh();
-                    shop.inTransaction(() -> coupon.uses++);
-                }));
+        assertStaleWriteFails(
+                () -> entities.find(Coupon.class, 0),
+                () -> shop.rival(Coupon.class, 0, other -> other.active = false),
+                coupon -> coupon.uses++);
         shop.inView(() -> {
             Coupon coupon = (Coupon) entities.createNativeQuery("select * from coupon", Coupon.class)
                     .getSingleResult();
-            caches.refresh();
+            acquireHandle();
             shop.inTransaction(() -> coupon.uses += 5);
         });
 
@@ -566,7 +565,7 @@ class EntityReloadTests {
             ticket.state = "open";
             entities.flush();
 
-            caches.refresh();
+            acquireHandle();
             ticket.seats++;
         });
 
@@ -581,7 +580,7 @@ class EntityReloadTests {
             entities.flush();
             ticket.state = "paid";
 
-            caches.refresh();
+            acquireHandle();
         });
 
         assertThat(shop.number("select count(*) from ticket where state = 'paid'"))
@@ -591,11 +590,10 @@ class EntityReloadTests {
     @Test
     void columnDefaultOfAnEarlierTransactionIsNoConflict() {
         shop.inView(() -> {
-            loadMany();
             Ticket ticket = new Ticket();
             shop.inTransaction(() -> entities.persist(ticket));
 
-            caches.refresh();
+            acquireFor();
             shop.inTransaction(() -> ticket.seats++);
         });
 
@@ -603,55 +601,58 @@ class EntityReloadTests {
     }
 
     @Test
-    void largeSessionReloadsOnlyItsLatestNewEntities() {
+    void handleRefreshesALargeSessionWithOneQueryAndStopsInALoop() {
         shop.inTransaction(() -> {
+            Item pen = item("pen");
             loadMany();
-            shop.statements.clear();
-            caches.refresh();
-            assertThat(shop.statements).hasSize(32);
-
-            item("pen");
             rivalTakesPen();
             shop.statements.clear();
-            caches.refresh();
+
+            acquireHandle();
             assertThat(shop.statements).hasSize(1);
+            assertThat(pen.pieces).isEqualTo(9);
+
+            IntStream.range(0, 100).forEach(i -> acquireHandle());
+            assertThat(shop.statements).hasSize(32);
+            rivalTakesPen();
+            acquireHandle();
             item("pen").pieces--;
         });
 
-        assertThat(pens()).isEqualTo(8);
+        assertThat(pens()).isEqualTo(7);
     }
 
     @Test
-    void largeSessionDoesNotOverwriteChanges() {
-        assertConflictInLargeSession(() -> item("pen"), this::rivalTakesPen, () -> item("pen").pieces--);
-        assertConflictInLargeSession(() -> item("pen"), this::rivalTakesPen, () -> item("pen").label = "blue");
-        assertConflictInLargeSession(
-                () -> item("ink"),
-                () -> shop.rival(Item.class, "ink", ink -> ink.pieces++),
-                () -> entities.remove(item("ink")));
-        assertConflictInLargeSession(
-                this::cart, () -> shop.rival(Cart.class, 0, cart -> cart.address.city = "Rome"), () -> cart().total++);
-        assertConflictInLargeSession(
-                this::cart, () -> shop.rival(Cart.class, 0, cart -> cart.favorite = null), () -> cart().total++);
-        assertConflictInLargeSession(
-                () -> Hibernate.initialize(cart().tags),
+    void entityThatIsNotReadAgainDoesNotOverwriteChanges() {
+        assertStaleWriteFails(() -> item("pen"), this::rivalTakesPen, pen -> pen.pieces--);
+        assertStaleWriteFails(() -> item("pen"), this::rivalTakesPen, pen -> pen.label = "blue");
+        assertStaleWriteFails(
+                () -> item("ink"), () -> shop.rival(Item.class, "ink", ink -> ink.pieces++), entities::remove);
+        assertStaleWriteFails(
+                this::cart, () -> shop.rival(Cart.class, 0, cart -> cart.address.city = "Rome"), cart -> cart.total++);
+        assertStaleWriteFails(
+                this::cart, () -> shop.rival(Cart.class, 0, cart -> cart.favorite = null), cart -> cart.total++);
+        assertStaleWriteFails(
+                () -> {
+                    Hibernate.initialize(cart().tags);
+                    return cart().tags;
+                },
                 () -> shop.rival(Cart.class, 0, cart -> cart.tags.add("big")),
-                () -> cart().tags.add("new"));
+                tags -> tags.add("new"));
 
         assertThat(pens()).isEqualTo(8);
     }
 
     @Test
-    void largeSessionWritesWhatNoRivalChanged() {
+    void entityThatIsNotReadAgainIsWrittenIfNoRivalChangedIt() {
         shop.inView(() -> {
             Item pen = item("pen");
             Cart cart = cart();
             List.of(cart.tags, cart.parcels, cart.address.phones).forEach(Hibernate::initialize);
             item("ink");
-            loadMany();
             shop.rival(Item.class, "ink", ink -> ink.pieces++);
             for (int i = 0; i < 3; i++) {
-                caches.refresh();
+                acquireFor();
                 shop.inTransaction(() -> {
                     pen.pieces--;
                     pen.price = new BigDecimal("1.005");
@@ -668,13 +669,12 @@ class EntityReloadTests {
         assertThat(shop.number("select count(*) from cart_tags")).isEqualTo(7);
     }
 
-    private void assertConflictInLargeSession(Runnable load, Runnable rival, Runnable write) {
+    private static <T> void assertStaleWriteFails(Supplier<T> load, Runnable rival, Consumer<T> write) {
         assertConflict(() -> {
-            load.run();
-            loadMany();
+            T earlier = load.get();
             rival.run();
-            caches.refresh();
-            write.run();
+            acquireFor();
+            write.accept(earlier);
         });
     }
 

@@ -48,7 +48,7 @@ class ReloadInTransactionIT {
                             locks.acquire(LockRequest.of("from")).close();
                             shop.rival(Item.class, "pen", other -> other.pieces = 5);
                             locks.acquire(LockRequest.of("to")).close();
-                            pen.pieces--;
+                            shop.entities.find(Item.class, pen.sku).pieces--;
                         });
                         Audit audit = context.getBean(Audit.class);
                         shop.inTransaction(() -> {

@@ -1,22 +1,27 @@
 package io.distlock.lock.interceptor.session;
 
+import static io.distlock.lock.interceptor.session.Shop.acquireHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoMoreInteractions;
 import static org.mockito.Mockito.when;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
 import io.distlock.lock.autoconfigure.advice.DistlockTransactionAutoConfiguration;
 import io.distlock.lock.interceptor.session.Shop.Item;
+import io.distlock.spring.ConfigurationException;
 import jakarta.persistence.EntityManager;
 import java.io.InputStream;
 import java.lang.invoke.MethodHandles;
+import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.List;
@@ -24,6 +29,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
@@ -31,6 +38,9 @@ import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.hibernate.Hibernate;
 import org.hibernate.Interceptor;
+import org.hibernate.SessionFactory;
+import org.hibernate.boot.MetadataSources;
+import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.bytecode.enhance.spi.DefaultEnhancementContext;
 import org.hibernate.bytecode.internal.BytecodeProviderInitiator;
@@ -39,8 +49,11 @@ import org.hibernate.cache.cfg.spi.DomainDataRegionConfig;
 import org.hibernate.cache.spi.support.DomainDataStorageAccess;
 import org.hibernate.cache.spi.support.RegionFactoryTemplate;
 import org.hibernate.cache.spi.support.StorageAccess;
+import org.hibernate.engine.jdbc.internal.JdbcServicesImpl;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.sql.results.jdbc.internal.JdbcValuesMappingProducerProviderStandard;
+import org.hibernate.sql.results.jdbc.spi.JdbcValuesMappingProducerProvider;
 import org.hibernate.type.Type;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +62,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -70,7 +85,6 @@ class SessionSetupTests {
     private static final Map<String, Object> RELEASES_CONNECTIONS =
             Map.of("hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION");
 
-    private final SessionCaches caches = new SessionCaches();
     private final DriverManagerDataSource database = database();
 
     @ParameterizedTest
@@ -87,10 +101,10 @@ class SessionSetupTests {
             shop.inTransaction(() -> {
                 items.pieces("pen");
                 takePen(shop);
-                caches.refresh();
+                acquireHandle();
                 items.set("pen", items.pieces("pen") - 1);
                 items.set("ink", 3);
-                caches.refresh();
+                acquireHandle();
             });
 
             assertThat(pens(shop)).isEqualTo(8);
@@ -113,12 +127,12 @@ class SessionSetupTests {
                 Item pen = shop.entities.find(Item.class, "pen");
                 shop.jdbc.update("update item set pieces = 4");
 
-                caches.refresh();
+                acquireHandle();
 
                 assertThat(pen.pieces).isEqualTo(8);
 
                 shop.jdbc.update("delete from item");
-                caches.refresh();
+                acquireHandle();
                 assertThat(pen.pieces).isEqualTo(8);
             });
         }
@@ -164,7 +178,7 @@ class SessionSetupTests {
                             .getLogicalConnection()
                             .manualDisconnect();
 
-                    caches.refresh();
+                    acquireHandle();
 
                     assertThat(pen.pieces).isEqualTo(9);
                     assertThat(pool.getHikariPoolMXBean().getActiveConnections())
@@ -181,7 +195,7 @@ class SessionSetupTests {
         try (Shop shop = shop(lazyRouter(route), RELEASES_CONNECTIONS)) {
             Runnable lock = () -> {
                 route.set("unrelated");
-                caches.refresh();
+                acquireHandle();
                 route.set("orders");
             };
             Runnable take = () -> shop.inTransaction(() -> {
@@ -191,21 +205,20 @@ class SessionSetupTests {
                 pen(shop).pieces--;
             });
 
-            assertThatExceptionOfType(OptimisticLockingFailureException.class)
-                    .isThrownBy(() -> shop.inView(() -> {
-                        for (boolean hasRival : new boolean[] {false, true}) {
-                            pen(shop);
-                            if (hasRival) {
-                                takePen(shop);
-                            }
-                            if (!inTransaction) {
-                                lock.run();
-                            }
-                            take.run();
-                        }
-                    }));
+            shop.inView(() -> {
+                for (boolean hasRival : new boolean[] {false, true}) {
+                    pen(shop);
+                    if (hasRival) {
+                        takePen(shop);
+                    }
+                    if (!inTransaction) {
+                        lock.run();
+                    }
+                    take.run();
+                }
+            });
 
-            assertThat(pens(shop)).isEqualTo(8);
+            assertThat(pens(shop)).isEqualTo(7);
         }
     }
 
@@ -218,7 +231,7 @@ class SessionSetupTests {
                 takePen(shop);
                 route.set("unrelated");
 
-                caches.refresh();
+                acquireHandle();
 
                 assertThat(pen.pieces).isEqualTo(9);
             });
@@ -237,7 +250,7 @@ class SessionSetupTests {
 
             shop.inView(() -> {
                 assertThat(pen(shop).pieces).isEqualTo(10);
-                caches.refresh();
+                acquireHandle();
                 shop.inTransaction(() -> pen(shop).pieces--);
             });
 
@@ -253,22 +266,81 @@ class SessionSetupTests {
 
             shop.inView(() -> {
                 Stock stock = shop.entities.getReference(type, 0);
-                caches.refresh();
+                acquireHandle();
                 assertThat(Hibernate.isInitialized(stock)).isFalse();
 
                 Hibernate.initialize(stock);
                 shop.rival(type, 0, Stock::take);
-                caches.refresh();
+                acquireHandle();
                 assertThat(Hibernate.isPropertyInitialized(stock, "history")).isFalse();
                 shop.inTransaction(stock::take);
 
                 assertThat(stock.describe()).isEqualTo("8 - []");
                 shop.rival(type, 0, other -> other.record("a"));
-                caches.refresh();
+                acquireHandle();
                 shop.inTransaction(() -> stock.record("b"));
             });
 
             shop.rival(type, 0, stock -> assertThat(stock.describe()).isEqualTo("8 -ab [a, b]"));
+        }
+    }
+
+    @Test
+    void withoutTheRefreshTheFlushStillRejectsAStaleWrite() {
+        try (Shop shop = shop(database, Map.of(SessionServices.REFRESH, "false"))) {
+            shop.inTransaction(() -> {
+                pen(shop);
+                acquireHandle();
+                pen(shop).pieces--;
+            });
+            assertThatExceptionOfType(OptimisticLockingFailureException.class)
+                    .isThrownBy(() -> shop.inTransaction(() -> {
+                        pen(shop);
+                        takePen(shop);
+                        acquireHandle();
+                        pen(shop).pieces--;
+                    }));
+
+            assertThat(pens(shop)).isEqualTo(8);
+            assertThat(shop.factory.unwrap(SessionFactoryImplementor.class).getJdbcServices())
+                    .isExactlyInstanceOf(JdbcServicesImpl.class);
+        }
+    }
+
+    @Test
+    void serviceOfAnotherLibraryFailsTheStartUnlessTheRefreshIsOff() {
+        Function<String, SessionFactory> start = refresh -> new MetadataSources(new StandardServiceRegistryBuilder()
+                        .applySetting("hibernate.connection.datasource", database)
+                        .applySetting(SessionServices.REFRESH, refresh)
+                        .addService(
+                                JdbcValuesMappingProducerProvider.class,
+                                new JdbcValuesMappingProducerProviderStandard())
+                        .build())
+                .buildMetadata()
+                .buildSessionFactory();
+
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> start.apply("true"))
+                .withMessageContaining("another library has replaced");
+        try (SessionFactory factory = start.apply("false")) {
+            assertThat(factory.isOpen()).isTrue();
+        }
+    }
+
+    @Test
+    void sessionThatIsNeverClosedIsCollected() {
+        try (Shop shop = shop(database, Map.of())) {
+            EntityManager abandoned = shop.factory.createEntityManager();
+            TransactionSynchronizationManager.bindResource(shop.factory, new EntityManagerHolder(abandoned));
+            WeakReference<Item> pen = new WeakReference<>(pen(shop));
+            acquireHandle();
+            TransactionSynchronizationManager.unbindResource(shop.factory);
+            abandoned = null;
+
+            await().atMost(TestTimeout.LIMIT).until(() -> {
+                System.gc();
+                return pen.refersTo(null);
+            });
         }
     }
 
@@ -279,7 +351,7 @@ class SessionSetupTests {
         when(other.getDelegate()).thenReturn(other);
         TransactionSynchronizationManager.bindResource(this, new EntityManagerHolder(other));
         try {
-            caches.refresh();
+            Shop.CACHES.acquired(() -> true);
         } finally {
             TransactionSynchronizationManager.unbindResource(this);
         }
@@ -307,7 +379,11 @@ class SessionSetupTests {
         try (URLClassLoader loader = new URLClassLoader(classes, parent)) {
             Class<?> type = loader.loadClass(SessionCaches.class.getName());
 
-            type.getMethod("refresh").invoke(type.getConstructor().newInstance());
+            Object caches = type.getConstructor(BeanFactory.class).newInstance(new DefaultListableBeanFactory());
+            type.getMethod("acquired", BooleanSupplier.class).invoke(caches, (BooleanSupplier) () -> true);
+            type.getMethod("refreshArguments", Object.class).invoke(caches, List.of());
+            type.getMethod("refreshAll").invoke(caches);
+            type.getMethod("backedUp").invoke(caches);
 
             assertThat(type.getClassLoader()).isSameAs(loader);
         } finally {

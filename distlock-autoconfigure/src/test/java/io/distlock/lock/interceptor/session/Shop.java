@@ -50,6 +50,7 @@ import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.hibernate.type.SqlTypes;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -62,6 +63,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** A persistence unit with the mappings that applications use. The module for Spring Boot 3.5 runs this package with Hibernate 6. */
 final class Shop implements AutoCloseable {
+
+    static final SessionCaches CACHES = new SessionCaches(new DefaultListableBeanFactory());
 
     final Queue<String> statements = new ConcurrentLinkedQueue<>();
     final EntityManagerFactory factory;
@@ -86,6 +89,18 @@ final class Shop implements AutoCloseable {
         entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
         transactions = new JpaTransactionManager(factory);
         jdbc = new JdbcTemplate(dataSource);
+    }
+
+    /** Does what the acquisition of a handle does, which is then held until the session ends. */
+    static void acquireHandle() {
+        CACHES.acquired(() -> true);
+        CACHES.refreshAll();
+    }
+
+    /** Does what the lock of a method with these arguments does. */
+    static void acquireFor(Object... arguments) {
+        CACHES.acquired(() -> true);
+        CACHES.refreshArguments(arguments);
     }
 
     /** Binds a session as open-in-view does. */

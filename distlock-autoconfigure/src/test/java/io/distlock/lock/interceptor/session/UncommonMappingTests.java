@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.session;
 
+import static io.distlock.lock.interceptor.session.Shop.acquireHandle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.persistence.CascadeType;
@@ -64,7 +65,7 @@ class UncommonMappingTests {
                 Team team = shop.entities.find(Team.class, id);
                 for (int round = 0; round < 2; round++) {
                     shop.rival(Team.class, id, Team::grow);
-                    new SessionCaches().refresh();
+                    acquireHandle();
                     shop.inTransaction(team::grow);
                 }
             });
