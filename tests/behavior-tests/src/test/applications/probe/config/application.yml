@@ -23,7 +23,6 @@ distlock:
   txn:
     idempotency.enabled: true
     messages.enabled: true
-    messages.ordered: true # the default of the working tree, so that both versions use the same tables
 ---
 # Nothing may depend on the speed of the machine: no timeout expires, and no renewal, retry or recovery pass overtakes a request.
 # The training run waits for no server, so it keeps the default times.

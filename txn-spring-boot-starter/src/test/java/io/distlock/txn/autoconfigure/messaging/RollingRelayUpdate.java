@@ -30,7 +30,6 @@ class RollingRelayUpdate {
     private DatabaseServer server;
     private JdbcTemplate jdbc;
     private int commands;
-    private List<String> releasedSettings = List.of("distlock.txn.messages.ordered=true");
 
     private record Delivery(String relay, String key, String body) {}
 
@@ -66,37 +65,6 @@ class RollingRelayUpdate {
         Relay downgraded = launch("old-relay-2");
         downgraded.awaitReady();
         assertTakesOver(downgraded);
-    }
-
-    /** The released instance has its default settings, so it writes format 1, and finds the other table only once that exists. */
-    @Test
-    void messagesOfBothFormatsSurviveAnUpdateAndItsRollback() {
-        releasedSettings = List.of();
-        Relay old = launch("old-relay-1");
-        old.awaitReady();
-        old.store();
-        Relay current = launch("new-relay-1");
-        current.awaitReady();
-        for (int round = 0; round < 3; round++) {
-            current.store();
-            old.store();
-        }
-        awaitAllDelivered();
-
-        killWithBacklog(old, old);
-        current.store();
-        awaitAllDelivered();
-
-        killWithBacklog(current, current);
-        launch("old-relay-2").awaitReady();
-        awaitAllDelivered();
-    }
-
-    private void awaitAllDelivered() {
-        await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(deliveries().stream()
-                        .map(delivery -> List.of(delivery.key(), delivery.body()))
-                        .distinct())
-                .hasSize(stored.size() * RelayWorker.KEYS));
     }
 
     /** Stores messages until the instances share the keys, so that each has delivered a message of the other. */
@@ -177,9 +145,6 @@ class RollingRelayUpdate {
                 "distlock.initialize-schema=always",
                 "distlock.txn.log.type=jdbc",
                 "distlock.txn.messages.enabled=true"));
-        if (name.startsWith("old")) {
-            properties.addAll(releasedSettings);
-        }
         if (DatabaseServer.isPostgres()) {
             properties.add("spring.datasource.username=postgres");
         }

@@ -86,8 +86,10 @@ class RollingRequestUpdate {
     void requestOfAnotherUserRunsOnNeitherVersion() {
         Response first = post(current, "principal", "a", ANN);
 
-        assertThat(post(old, "principal", "a", "bob@north").status()).isEqualTo(422);
-        assertThat(post(current, "principal", "a", "ann@south").status()).isEqualTo(422);
+        for (WorkerProcess worker : new WorkerProcess[] {old, current}) {
+            assertThat(post(worker, "principal", "a", "bob@north").status()).isEqualTo(422);
+            assertThat(post(worker, "principal", "a", "ann@south").status()).isEqualTo(422);
+        }
         assertThat(post(old, "principal", "a", ANN)).isEqualTo(first);
     }
 
