@@ -24,17 +24,20 @@ import java.util.UUID;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.apache.avro.util.Utf8;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The requests of each release that changed their digests. {@code d66f4be2} added the field {@code request} to the result. {@code 7fd4d8c2}
- * also writes {@code requestContent}, and a second row for a key of a generated class.
+ * also writes {@code requestContent}, and a second row for a key of a generated class. {@code b5d44118c} omits default values from both
+ * digests, and writes the field {@code user}.
  */
 class ReleasedFormatTests {
 
     private static final Duration CENTURY = Duration.ofDays(36_500);
     private static final String RESULT = "{\"version\":1,\"arguments\":[\"receipt\"]}";
+    private static final Request.User ALICE = new Request.User("alice", "https://north.example");
 
     /** The argument of each operation, for an item. */
     private static final Map<String, Function<String, Object>> ARGUMENTS = Map.of(
@@ -57,7 +60,7 @@ class ReleasedFormatTests {
     private DataSource database = emptyDatabase();
 
     @ParameterizedTest
-    @ValueSource(strings = {"a66c1c3a", "d66f4be2", "7fd4d8c2"})
+    @ValueSource(strings = {"a66c1c3a", "d66f4be2", "7fd4d8c2", "b5d44118c"})
     void repeatGetsTheStoredResultEachTime(String release) {
         load(release);
 
@@ -72,7 +75,7 @@ class ReleasedFormatTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a66c1c3a", "d66f4be2", "7fd4d8c2"})
+    @ValueSource(strings = {"a66c1c3a", "d66f4be2", "7fd4d8c2", "b5d44118c"})
     void anotherRequestWithTheKeyIsRejected(String release) {
         load(release);
 
@@ -81,7 +84,7 @@ class ReleasedFormatTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a66c1c3a", "d66f4be2", "7fd4d8c2"})
+    @ValueSource(strings = {"a66c1c3a", "d66f4be2", "7fd4d8c2", "b5d44118c"})
     void repeatOfACallThatCommittedDespiteAnExceptionIsRecognized(String release) {
         load(release);
 
@@ -92,7 +95,7 @@ class ReleasedFormatTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"d66f4be2", "7fd4d8c2"})
+    @ValueSource(strings = {"d66f4be2", "7fd4d8c2", "b5d44118c"})
     void classMayGainAFieldWithItsDefaultValue(String release) {
         load(release);
 
@@ -102,7 +105,7 @@ class ReleasedFormatTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"d66f4be2", "7fd4d8c2"})
+    @ValueSource(strings = {"d66f4be2", "7fd4d8c2", "b5d44118c"})
     void anotherSubtypeWithTheSameFieldsIsRejected(String release) {
         load(release);
 
@@ -110,7 +113,7 @@ class ReleasedFormatTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "7fd4d8c2")
+    @ValueSource(strings = {"7fd4d8c2", "b5d44118c"})
     void cachesOfGeneratedClassesDoNotCount(String release) {
         load(release);
 
@@ -123,12 +126,71 @@ class ReleasedFormatTests {
     @ValueSource(strings = {"a66c1c3a", "d66f4be2", "7fd4d8c2"})
     void recordWithoutAUserIsComparedByItsFingerprintAlone(String release) throws SQLException {
         load(release);
-        Request repeat = request("text", "a", "tea").by(List.of(new Request.User("alice", "https://north.example")));
+        Request repeat = request("text", "a", "tea").by(List.of(ALICE));
 
         try (Connection connection = database.getConnection()) {
             assertThat(new RequestTable(connection).claim(repeat, CENTURY, TestTimeout.LIMIT, () -> {}))
                     .isPresent();
         }
+    }
+
+    @Test
+    void usersAndObjectKeysAreWrittenTheSame() {
+        assertThat(rowsOf(writeUsersAndKeys())).containsExactlyInAnyOrderElementsOf(rowsOf(loadUsersAndKeys()));
+    }
+
+    @Test
+    void onlyTheSameUserGetsTheResult() {
+        loadUsersAndKeys();
+        Request call = request("user", "a", "tea");
+
+        assertThat(claim(call.by(List.of(ALICE)))).get().asString().contains("receipt");
+        for (Request other : List.of(call, call.by(List.of(new Request.User("alice", "https://south.example"))))) {
+            assertThatThrownBy(() -> claim(other)).isInstanceOf(IdempotencyKeyReusedException.class);
+        }
+    }
+
+    @Test
+    void resultOfAnUnknownUserIsRecognized() {
+        loadUsersAndKeys();
+
+        assertThat(claim("unknown-user", "a", "tea")).get().matches(Request::isOfUnknownUser);
+    }
+
+    @Test
+    void classOfAKeyMayGainAFieldWithItsDefaultValue() {
+        loadUsersAndKeys();
+
+        assertThat(claim("object-key", new Order("a", 0, List.of()), "tea")).isPresent();
+        assertThat(claim("object-key", new GrownOrder("a", 0, List.of(), false), "tea"))
+                .isPresent();
+        assertThat(claim("object-key", new GrownOrder("a", 0, List.of(), true), "tea"))
+                .isEmpty();
+    }
+
+    private StoredRecords loadUsersAndKeys() {
+        StoredRecords released = StoredRecords.released(1, "request-users-and-keys-h2", this::writeUsersAndKeys);
+        database = emptyDatabase();
+        SqlRecords.load(database, released);
+        return released;
+    }
+
+    private StoredRecords writeUsersAndKeys() {
+        database = emptyDatabase();
+        String script = SqlScript.read(RequestTable.class, "/io/distlock/txn/request-h2.sql");
+        SqlRecords.run(database, script);
+        complete(request("user", "a", "tea").by(List.of(ALICE)));
+        complete(request("user-without-issuer", "a", "tea").by(List.of(new Request.User("alice", null))));
+        complete(request("unknown-user", "a", "tea").byUnknownUser());
+        complete(request("object-key", new Order("a", 0, List.of()), "tea"));
+        return SqlRecords.of(script, database, "distlock_txn_request");
+    }
+
+    /** Keeps the digests that {@link StoredRecords#form} hides, and drops the expiry. */
+    private static List<String> rowsOf(StoredRecords records) {
+        return records.about("INSERT INTO").lines().stream()
+                .map(line -> line.substring(0, line.lastIndexOf(", '")))
+                .toList();
     }
 
     private void assertRejected(String name, Object key, Object argument, String reason) {
@@ -154,12 +216,15 @@ class ReleasedFormatTests {
         return SqlRecords.of(script, database, "distlock_txn_request");
     }
 
-    /** Commits a first call, and rolls back a rejected one. */
     private Optional<String> claim(String name, Object key, Object argument) {
+        return claim(request(name, key, argument));
+    }
+
+    /** Commits a first call, and rolls back a rejected one. */
+    private Optional<String> claim(Request request) {
         try (Connection connection = database.getConnection()) {
             connection.setAutoCommit(false);
-            Optional<String> result = new RequestTable(connection)
-                    .claim(request(name, key, argument), CENTURY, TestTimeout.LIMIT, () -> {});
+            Optional<String> result = new RequestTable(connection).claim(request, CENTURY, TestTimeout.LIMIT, () -> {});
             connection.commit();
             return result;
         } catch (SQLException e) {

@@ -105,6 +105,13 @@ class ReleasedFormatTests {
     }
 
     @Test
+    void unorderedMessagesGetTheSameLanes() {
+        assertThat(writeUnorderedLanes().texts())
+                .isEqualTo(StoredRecords.released(2, "unordered-lanes", ReleasedFormatTests::writeUnorderedLanes)
+                        .texts());
+    }
+
+    @Test
     void queuesOfATopicAreWrittenTheSame() {
         assertThat(comparable(writeQueues())).containsExactlyElementsOf(comparable(releasedQueues()));
     }
@@ -166,6 +173,12 @@ class ReleasedFormatTests {
             throw new IllegalStateException(e);
         }
         return SqlRecords.of(script("message"), database, MessageTable.NAME);
+    }
+
+    private static StoredRecords writeUnorderedLanes() {
+        return StoredRecords.of(OTHERS.stream()
+                .collect(Collectors.toMap(
+                        StoredMessage::id, message -> String.valueOf(Lane.of(COMMITTED, message, false)))));
     }
 
     private static StoredRecords writeSlots() {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -101,6 +102,31 @@ class ReleasedArgumentsFormatTests {
         assertThat(hotel.cancelled).isEmpty();
     }
 
+    @Test
+    void confirmRunsForTheRecordedKeyOfASharedTable() throws Exception {
+        load("routed-try-h2", this::writeRoutedTry);
+        Tenants tenants = new Tenants();
+
+        routedBean(tenants).participants().get(0).commit(TRIED);
+
+        assertThat(hotel.confirmed).containsExactly(BOOKING);
+        assertThat(tenants.confirmedFor).containsExactly("south");
+    }
+
+    private void writeRoutedTry() {
+        Tenants tenants = new Tenants();
+        tenants.current = "south";
+        try (Scope scope = coordinator.bind(FakeTransaction.of(TRIED))) {
+            routedBean(tenants).proxy(Bookings.class, coordinator).book(BOOKING);
+        }
+    }
+
+    private TccBean routedBean(Tenants tenants) {
+        hotel.duringConfirm = () -> tenants.confirmedFor.add(tenants.current());
+        return TccBean.of(
+                Hotel.class, () -> hotel, new JdbcLocalTransactions(database), TccOptions.defaults(), tenants);
+    }
+
     private void load(String name, Executable work) {
         StoredRecords released = StoredRecords.released(1, name, () -> write(work));
         database = emptyDatabase();
@@ -166,6 +192,34 @@ class ReleasedArgumentsFormatTests {
             OffsetDateTime paid,
             Map<String, Object> extras) {}
 
+    /** Both keys lead to one database. */
+    private static final class Tenants implements DatabaseRouting {
+
+        final List<String> confirmedFor = new ArrayList<>();
+        String current = "north";
+
+        @Override
+        public String current() {
+            return current;
+        }
+
+        @Override
+        public List<String> all() {
+            return List.of("north", "south");
+        }
+
+        @Override
+        public <T> T within(String key, Callable<T> work) throws Exception {
+            String outer = current;
+            current = key;
+            try {
+                return work.call();
+            } finally {
+                current = outer;
+            }
+        }
+    }
+
     interface Bookings {
 
         void book(Booking booking);
@@ -177,6 +231,7 @@ class ReleasedArgumentsFormatTests {
         final List<Booking> confirmed = new ArrayList<>();
         final List<Booking> cancelled = new ArrayList<>();
         Executable duringTry = () -> {};
+        Runnable duringConfirm = () -> {};
         boolean failsToCancel;
 
         @Override
@@ -191,6 +246,7 @@ class ReleasedArgumentsFormatTests {
 
         @Confirm
         public void confirm(Booking booking) {
+            duringConfirm.run();
             confirmed.add(booking);
         }
 
