@@ -36,6 +36,19 @@ public enum ConfigProblem implements Problem {
             "%s",
             "Correct the name, add the starter that defines it, or move your own properties to another prefix."),
 
+    /**
+     * A property or environment variable names a server, such as {@code host} or {@code url} below {@code distlock.redis}, or a setting of
+     * another lock library, such as {@code acquire-timeout} below {@code distlock}. It has no effect,
+     * so locks would use another server, prefix or time.
+     *
+     * <p>The check skips empty values, your own {@code @ConfigurationProperties} prefixes, native images, and names that another property or a
+     * bean's class refers to.
+     */
+    FOREIGN_PROPERTY(
+            REJECTED,
+            "%s is not a known property, and locks ignore it.",
+            "Set %s instead, or move your own property to another prefix."),
+
     /** A duration in a property is a number other than 0 without a unit. It counts as milliseconds. */
     DURATION_WITHOUT_UNIT(
             REJECTED,
@@ -152,13 +165,25 @@ public enum ConfigProblem implements Problem {
             "Set that property on all instances, to the value that running instances use. For ZooKeeper, also set %s."),
 
     /**
-     * The address of Redis is set only under {@code spring.redis}, as before Spring Boot 3. Locks use localhost, so instances on different
+     * {@code distlock.store} is not set, and {@code distlock.zookeeper.connect-string} is blank or Curator is missing. Locks would use Redis,
+     * so an instance that uses ZooKeeper can hold the same lock.
+     */
+    IGNORED_CONNECT_STRING(
+            REJECTED,
+            "distlock.zookeeper.connect-string %s, so locks would use Redis instead of ZooKeeper.",
+            "Set it to the servers and use distlock-zookeeper-spring-boot-starter, or set distlock.store=redis."),
+
+    /**
+     * The address of Redis is set under {@code spring.redis}, as before Spring Boot 3. Locks use localhost, so instances on different
      * hosts can hold the same lock.
+     *
+     * <p>An address under {@code spring.data.redis} replaces it only from a source of the same or a higher precedence. A file therefore
+     * does not replace the variable {@code SPRING_REDIS_HOST}.
      */
     OLD_REDIS_PROPERTY(
             REJECTED,
             "Spring Boot ignores %s, so locks use Redis on localhost, and instances on different hosts can hold the same lock.",
-            "Move the connection properties from spring.redis to spring.data.redis."),
+            "Move the connection properties from spring.redis to spring.data.redis, and variables from SPRING_REDIS_* to SPRING_DATA_REDIS_*."),
 
     /**
      * The application has virtual threads and MySQL Connector/J 8 on JDK 21 to 23. Statements that wait for a row can pin every carrier

@@ -93,11 +93,11 @@ public enum DatabaseProblem implements Problem {
             "distlock.txn.log.zookeeper.connect-string has no effect: the log uses the CuratorFramework bean '%s'.",
             "Remove the property or the bean."),
 
-    /** The root node of the log on ZooKeeper is open, because its creator had no login. Any client can change decisions. */
+    /** The root node of the log on ZooKeeper is open, because its creator had no shared login. Any client can change decisions. */
     OPEN_ZOOKEEPER(
             WARN,
             "Every client that reaches ZooKeeper at %s can change decisions below %s.",
-            "Log in with SASL or distlock.txn.log.zookeeper.auth.credentials, and close the existing nodes with setAcl -R.");
+            "Log in with a SASL name without a host, or distlock.txn.log.zookeeper.auth.credentials, and close the existing nodes with setAcl -R.");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
