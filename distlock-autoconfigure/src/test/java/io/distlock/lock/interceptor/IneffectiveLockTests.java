@@ -13,6 +13,7 @@ import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockHandle;
+import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockRequest;
@@ -25,6 +26,7 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -108,6 +110,7 @@ class IneffectiveLockTests {
                 arguments(FinalIdentityKey.class, LockProblem.IDENTITY_KEY, "FinalIdentityKey"),
                 arguments(EnumHashKey.class, LockProblem.IDENTITY_KEY, "java.lang.Thread$State"),
                 arguments(ListKey.class, LockProblem.COLLECTION_KEY, "key = \"#phones\""),
+                arguments(ListKey.class, LockProblem.COLLECTION_KEY, "key = \"#parts.toString()\""),
                 arguments(ConcatenatedArrayKey.class, LockProblem.COLLECTION_KEY, "put the collection in keys"),
                 arguments(RegistersSingleton.class, AnnotationProblem.REGISTERED_SINGLETON, "registerBean"),
                 arguments(LostKey.class, AnnotationProblem.ATTRIBUTES_IGNORED, "@StockLock is ignored with its key"),
@@ -279,6 +282,20 @@ class IneffectiveLockTests {
             }
 
             assertThat(application.locks.granted).hasSize(3);
+        }
+
+        assertThat(warnings()).isEmpty();
+    }
+
+    @Test
+    void textOfAListIsOneKeyOfVariableLength() {
+        try (Application application = Application.start(TextOfListKey.class)) {
+            TextOfListKey bean = application.bean(TextOfListKey.class);
+
+            assertThat(bean.keyOf(List.of("eu", "north"))).isEqualTo(bean.keyOf(Arrays.asList("eu", "north")));
+            assertThat(List.of(List.of("eu"), List.of("eu", "north"), List.of("eu", "north", "7")))
+                    .map(bean::keyOf)
+                    .doesNotHaveDuplicates();
         }
 
         assertThat(warnings()).isEmpty();
@@ -1000,6 +1017,13 @@ class IneffectiveLockTests {
     static class ListKey {
         @DistributedLock(name = "phone", key = "#phones")
         void save(List<String> phones) {}
+    }
+
+    static class TextOfListKey {
+        @DistributedLock(name = "shelf", key = "#parts.toString()")
+        LockKey keyOf(List<String> parts) {
+            return LockHandle.current().orElseThrow().key();
+        }
     }
 
     static class ConcatenatedArrayKey {
