@@ -4,7 +4,6 @@ import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problem;
 import io.distlock.diagnostics.Problems;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -21,16 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the root nodes of a feature, and reports those that are open. A new root gets the ACL that the application chose. Without one,
- * it is closed if the client has a digest or SASL login. Its parents, which other logins may share, get the ACL of the client's provider.
+ * it is closed if the client has a login that instances share. Its parents, which other logins may share, get the ACL of the client's provider.
  *
  * <p>Thread-safe. Paths include the client's namespace.
  *
  * @param whenOpen the problem of an open root, whose arguments are the servers and the path
  */
 public record RootNodes(CuratorFramework client, Problems problems, Problem whenOpen) {
-
-    /** A client certificate is no login here, because each instance usually has its own subject. */
-    private static final Set<String> LOGIN_SCHEMES = Set.of("digest", "sasl");
 
     /** Prepends the client's namespace to a path. */
     public String absolute(String path) {
@@ -106,9 +102,17 @@ public record RootNodes(CuratorFramework client, Problems problems, Problem when
             return read.send(executor)
                     .thenCompose(found ->
                             delete.send(executor, Code.NONODE, Code.NOAUTH).thenApply(done -> found.getACLList()))
-                    .thenApply(acl ->
-                            acl.stream().map(ACL::getId).map(Id::getScheme).anyMatch(LOGIN_SCHEMES::contains));
+                    .thenApply(acl -> acl.stream().map(ACL::getId).anyMatch(RootNodes::isSharedLogin));
         });
+    }
+
+    /**
+     * Each instance usually has its own certificate, or its own Kerberos principal {@code service/host@REALM}. The server compares whole
+     * names, and keeps the host in them unless {@code kerberos.removeHostFromPrincipal} is set.
+     */
+    private static boolean isSharedLogin(Id id) {
+        return id.getScheme().equals("digest")
+                || (id.getScheme().equals("sasl") && !id.getId().contains("/"));
     }
 
     /** @param acl null for that of the client's provider */

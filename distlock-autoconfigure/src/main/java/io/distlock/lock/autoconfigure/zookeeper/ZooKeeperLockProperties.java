@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param commandTimeout Operation timeout, after which the outcome is unknown.
  * @param namespace Parent path of this application's nodes.
  * @param auth Identity of the client.
- * @param acl ACL for lock nodes. Creator-all with credentials or a SASL login, otherwise open.
+ * @param acl ACL for lock nodes. Creator-all with credentials or a SASL name without a host, otherwise open.
  * @param ssl Connections with TLS.
  */
 @ConfigurationProperties("distlock.zookeeper")
