@@ -52,7 +52,7 @@ public final class DistlockAutoConfiguration {
             ObjectProvider<LockStoreFactory> factories,
             ObjectProvider<LockEngineCustomizer> customizers,
             ObjectProvider<LockListener> listeners) {
-        LockStores stores = new LockStores(properties.store(), beans, factories);
+        LockStores stores = new LockStores(properties.store(), environment, beans, factories);
         return new LockEngines(
                 new LockEngineAssembly(
                         stores,

@@ -1,9 +1,13 @@
 package io.distlock.lock.autoconfigure;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.spi.LockCapability;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.spring.BackEnds;
+import io.distlock.spring.ConfiguredProperties;
+import io.distlock.spring.settings.ApplicationProblems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +16,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
 /**
  * Finds stores by name: the {@link LockStore} beans of the application first, then the types of the {@linkplain
@@ -23,11 +29,19 @@ final class LockStores {
     private static final String NEEDS_CURATOR = "zookeeper";
 
     private final @Nullable String configured;
+    private final boolean hasConnectString;
+    private final Problems problems;
     private final BackEnds<LockStore, LockStoreFactory> all;
     private final ObjectProvider<LockStoreReplacement> replacement;
 
-    LockStores(@Nullable String configured, ListableBeanFactory beans, ObjectProvider<LockStoreFactory> factories) {
+    LockStores(
+            @Nullable String configured,
+            Environment environment,
+            ListableBeanFactory beans,
+            ObjectProvider<LockStoreFactory> factories) {
         this.configured = configured;
+        this.hasConnectString = ConfiguredProperties.isSet("distlock.zookeeper.connect-string", environment);
+        this.problems = ApplicationProblems.of(beans);
         this.replacement = beans.getBeanProvider(LockStoreReplacement.class);
         this.all = new BackEnds<>(LockStore.class, beans, factories, LockStoreFactory::type);
     }
@@ -36,8 +50,20 @@ final class LockStores {
         return all.canonicalName(name);
     }
 
-    /** Name of the default store. */
+    /** Name of the default store. Rejects Redis as a substitute for ZooKeeper, which a connect string would have selected. */
     String defaultName() {
+        String name = findDefaultName();
+        boolean isChosen = StringUtils.hasText(configured) || all.isBean(name);
+        if (hasConnectString && name.equals("redis") && !isChosen && replacement.getIfAvailable() == null) {
+            boolean hasCurator = all.names().contains(NEEDS_CURATOR);
+            problems.reportAtStartup(
+                    ConfigProblem.IGNORED_CONNECT_STRING,
+                    hasCurator ? "is blank" : "needs Curator, which is not on the class path");
+        }
+        return name;
+    }
+
+    private String findDefaultName() {
         return all.defaultName(configured, LockStoreFactory::isConfigured)
                 .orElseThrow(() -> new LockConfigurationException(
                         "No store for distributed locks: distlock.store is not set and %s"

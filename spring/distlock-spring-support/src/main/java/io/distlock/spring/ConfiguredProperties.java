@@ -9,17 +9,30 @@ import org.springframework.core.env.Environment;
 /** Finds out what an application has configured, without binding it. */
 public final class ConfiguredProperties {
 
+    private static final int UNSET = Integer.MAX_VALUE;
+
     private ConfiguredProperties() {}
 
     /** Whether the property or one below it is set. */
     public static boolean isSet(String property, Environment environment) {
+        return rankOf(property, environment) != UNSET;
+    }
+
+    /** Whether the property is set in a source that precedes every source of the other property. */
+    public static boolean precedes(String property, String other, Environment environment) {
+        return rankOf(property, environment) < rankOf(other, environment);
+    }
+
+    private static int rankOf(String property, Environment environment) {
         ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
+        int rank = 0;
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (source.getConfigurationProperty(name) != null
                     || source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT) {
-                return true;
+                return rank;
             }
+            rank++;
         }
-        return false;
+        return UNSET;
     }
 }

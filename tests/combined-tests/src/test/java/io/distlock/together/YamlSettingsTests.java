@@ -162,7 +162,7 @@ class YamlSettingsTests {
 
     @ParameterizedTest
     @CsvSource({
-        "zookeeper.connection-string, zookeeper.connect-string",
+        "zookeeper.connecting-string, zookeeper.connect-string",
         "secret, txn.secret",
         "etcd.enabled, ''",
         "locks.stock.colour, locks.stock."

@@ -6,6 +6,7 @@ import io.lettuce.core.SslOptions;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
@@ -20,6 +21,8 @@ import org.springframework.util.StringUtils;
 final class ConfiguredRedisServers {
 
     private static final String PREFIX = "spring.data.redis.";
+    private static final String OLD_PREFIX = "spring.redis.";
+    private static final Pattern LOCAL = Pattern.compile("(?:localhost|127\\.0\\.0\\.1):(\\d+)");
     private static final Pattern OF_PROPERTIES = Pattern.compile("Properties(Data)?RedisConnectionDetails");
 
     private final BeanFactory beans;
@@ -41,20 +44,28 @@ final class ConfiguredRedisServers {
         return hasServiceConnection() || (details().find() != null && isAddressSet());
     }
 
-    /** The first property under the prefix of Spring Boot 2 that names another host than the default one, and has not been replaced. */
+    /**
+     * The first property under the prefix of Spring Boot 2 that names another host than the default one, and would have taken precedence
+     * under the current prefix.
+     */
     Optional<String> oldAddressProperty() {
         return Stream.of("host", "url", "sentinel.nodes", "cluster.nodes")
                 .filter(name -> Stream.of(name, "host", "url")
-                        .noneMatch(current -> ConfiguredProperties.isSet(PREFIX + current, environment)))
-                .map(name -> "spring.redis." + name)
-                .filter(property -> ConfiguredProperties.isSet(property, environment))
+                        .allMatch(current ->
+                                ConfiguredProperties.precedes(OLD_PREFIX + name, PREFIX + current, environment)))
+                .map(name -> OLD_PREFIX + name)
                 .filter(property -> !namesDefaultHost(property) && !hasServiceConnection())
                 .findFirst();
     }
 
-    /** The port on which Spring Boot connects to its default host. */
-    String port() {
-        return Binder.get(environment).bind(PREFIX + "port", String.class).orElse("6379");
+    /** Whether the servers are one on localhost, at the port to which Spring Boot's properties or their defaults lead. */
+    boolean isLocal(RedisServers servers) {
+        Matcher local = LOCAL.matcher(String.join(",", addresses(servers)));
+        String port =
+                Binder.get(environment).bind(PREFIX + "port", String.class).orElse("6379");
+        return local.matches()
+                && (local.group(1).equals(port)
+                        || (exist() && addresses(servers).equals(addresses(get()))));
     }
 
     private boolean hasServiceConnection() {

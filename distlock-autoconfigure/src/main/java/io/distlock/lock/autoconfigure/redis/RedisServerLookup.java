@@ -53,13 +53,9 @@ final class RedisServerLookup {
                 && factories.chosen().filter(factories::isDefaultOfBoot).isPresent();
     }
 
-    /** A property of Spring Boot 2 that names another server, if locks use the default host instead without being told to. */
+    /** A property of Spring Boot 2 that names another server, if locks use localhost instead. */
     Optional<String> ignoredAddressProperty() {
-        return configured
-                .oldAddressProperty()
-                .filter(property -> !factories.isNamed()
-                        && List.of("localhost:" + configured.port(), "127.0.0.1:" + configured.port())
-                                .contains(LettuceLockStores.addresses(RedisUris.of(find()))));
+        return configured.oldAddressProperty().filter(property -> !factories.isNamed() && configured.isLocal(find()));
     }
 
     /** @throws LockConfigurationException if the application does not say clearly which servers to use */

@@ -23,9 +23,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Reports properties below {@code distlock} that nothing binds and no placeholder refers to. It rejects those that are misspellings of a known
- * name, and warns of the others, which may be meant for another service or release. Runs before beans are created, because a misspelled name
- * often explains a later failure. Never reports values, which may be secrets.
+ * Reports properties below {@code distlock} that nothing binds and no placeholder refers to. It rejects misspellings of a known name and
+ * each {@link ForeignProperty}, and warns of the others, which may be meant for another service or release. Runs before beans are created,
+ * because such a name often explains a later failure. Never reports values, which may be secrets.
  */
 final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
@@ -50,12 +50,14 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
             return;
         }
         List<KnownProperty> known = new ArrayList<>(KnownProperties.ofBeans(beans));
-        List<Candidate> candidates = PropertyEntry.allOf(environment)
+        List<Candidate> unbound = PropertyEntry.allOf(environment)
                 .filter(entry ->
                         NAME.matcher(entry.name()).matches() || (hasWrongPrefix(entry) && !entry.isBoundIn(beans)))
                 .map(Candidate::new)
                 .filter(candidate -> !candidate.isIn(known))
                 .toList();
+        boolean hasLocks = known.stream().anyMatch(property -> property.name().equals("distlock.store"));
+        List<Candidate> candidates = hasLocks ? rejectForeign(unbound, beans) : unbound;
         if (candidates.isEmpty()) {
             return;
         }
@@ -75,6 +77,22 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
                         .toList(),
                 known,
                 beans);
+    }
+
+    /** Returns the candidates that have other names. */
+    private List<Candidate> rejectForeign(List<Candidate> candidates, ListableBeanFactory beans) {
+        List<Candidate> others = new ArrayList<>();
+        for (Candidate candidate : candidates) {
+            PropertyEntry entry = candidate.entry();
+            Optional<String> replacement = candidate.replacement();
+            if (replacement.isEmpty()) {
+                others.add(candidate);
+            } else if (!entry.isEmpty() && !entry.isReferencedIn(environment) && !entry.isNamedIn(beans)) {
+                ApplicationProblems.of(beans)
+                        .reportAtStartup(ConfigProblem.FOREIGN_PROPERTY, candidate.label(), replacement.get());
+            }
+        }
+        return others;
     }
 
     /** Such an entry is reported only if the rest of its name is known. */
@@ -125,6 +143,14 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
                 return known.stream().anyMatch(property -> property.name().startsWith(section));
             }
             return !isVariable();
+        }
+
+        /** The property to set instead, if this is a {@link ForeignProperty}. */
+        Optional<String> replacement() {
+            return ForeignProperty.all().stream()
+                    .filter(foreign -> isIn(List.of(foreign.name())))
+                    .map(ForeignProperty::replacement)
+                    .findFirst();
         }
 
         /** The name, which is the same for all elements of a list. */
