@@ -26,6 +26,11 @@ public final class DriverConnection {
             "MariaDB Connector/J", "org.mariadb.",
             "H2 JDBC Driver", "org.h2.");
 
+    /** Connector/J selects another server for it after each transaction. */
+    private static final Optional<Class<?>> LOAD_BALANCED = load(
+                    "com.mysql.cj.jdbc.ha.LoadBalancedConnection", DriverConnection.class.getClassLoader())
+            .findAny();
+
     private DriverConnection() {}
 
     /** For an unknown driver, returns what the pool unwraps to. */
@@ -47,6 +52,20 @@ public final class DriverConnection {
         }
         Object wrapper = Proxy.isProxyClass(innermost.getClass()) ? Proxy.getInvocationHandler(innermost) : innermost;
         return Optional.of(wrapper.getClass().getName()).filter(name -> !name.startsWith(expected));
+    }
+
+    /** Whether the connection leads to one session of a known driver. That of a sharding or load-balancing driver does not. */
+    public static boolean isOneSession(Connection pooled) throws SQLException {
+        if (LOAD_BALANCED.isPresent() && pooled.isWrapperFor(LOAD_BALANCED.get())) {
+            return false;
+        }
+        for (Class<?> driver : DRIVERS) {
+            if (pooled.isWrapperFor(driver)) {
+                return true;
+            }
+        }
+        // The pool can have another copy of the driver.
+        return PACKAGES.values().stream().anyMatch(of(pooled).getClass().getName()::startsWith);
     }
 
     /** Whether the connection belongs to another copy of a known driver, as that of a servlet container's pool can. */

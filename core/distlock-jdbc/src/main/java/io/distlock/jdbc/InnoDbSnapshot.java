@@ -49,22 +49,33 @@ public final class InnoDbSnapshot {
         return DatabaseProduct.MYSQL.isBehind(connection)
                 && !connection.getAutoCommit()
                 && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ
-                && !probe(connection).orElse(true);
+                && !hasUsedTable(connection).orElse(true);
     }
 
-    /** In an XA branch, this is always true. False if the server does not tell. */
-    public static boolean hasUsedTable(Connection connection) {
-        return probe(connection).orElse(false);
+    /**
+     * Whether the transaction has used a table, which in an XA branch is always true. Empty if the connection does not reveal it. The success
+     * of the probe proves nothing, because ProxySQL and TiDB accept it in any state, so the status of their response decides.
+     */
+    public static Optional<Boolean> hasUsedTable(Connection connection) {
+        try {
+            if (probe(connection)) {
+                return Optional.of(true);
+            }
+            // Vitess begins a transaction with any statement, even with the probe.
+            boolean isVitess =
+                    connection.getMetaData().getDatabaseProductVersion().contains("Vitess");
+            return ServerStatus.isInTransaction(connection).filter(hasBegun -> !hasBegun || !isVitess);
+        } catch (SQLException e) {
+            return e.getErrorCode() == IN_PROGRESS ? Optional.of(true) : Optional.empty();
+        }
     }
 
     /** MySQL's statement changes nothing for a writing transaction. MariaDB has a variable, and its driver would log the error. */
-    private static Optional<Boolean> probe(Connection connection) {
+    private static boolean probe(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             boolean hasRow = statement.execute(DatabaseProduct.isMariaDb(connection) ? MARIADB_PROBE : MYSQL_PROBE);
             ResultSet row = hasRow ? statement.getResultSet() : null;
-            return Optional.of(row != null && row.next() && row.getBoolean(1));
-        } catch (SQLException e) {
-            return e.getErrorCode() == IN_PROGRESS ? Optional.of(true) : Optional.empty();
+            return row != null && row.next() && row.getBoolean(1);
         }
     }
 

@@ -78,7 +78,7 @@ public final class DistlockTransactionAutoConfiguration {
             if (LockedData.HAS_JDBC && fencing.advisoryLocks()) {
                 advisor.data()
                         .use(new AdvisoryLocks(
-                                properties.keyPrefix(), properties.waitTime(), ApplicationProblems.of(beans)));
+                                properties.keyPrefix(), properties.waitTime(), ApplicationProblems.of(beans), System::nanoTime));
             }
             for (ConfigurableTransactionManager manager : managers) {
                 if (manager instanceof PlatformTransactionManager blocking) {

@@ -12,7 +12,9 @@ public final class AdvisoryLockBusyException extends LockNotAcquiredException {
     /** @param session the database session that has the advisory lock, or 0 */
     AdvisoryLockBusyException(LockKey key, long session) {
         super(
-                "Lock '%s' was not acquired: %s of another holder is still open, as after a pause or a failover"
+                ("Lock '%s' was not acquired: %s of another holder is still open. That follows a pause or a failover, or another"
+                                + " application uses this database with another lock store: give each its own distlock.key-prefix,"
+                                + " or both the same store if they share the data")
                         .formatted(
                                 key,
                                 session == 0

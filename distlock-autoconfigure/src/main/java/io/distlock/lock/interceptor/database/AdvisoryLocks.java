@@ -1,9 +1,8 @@
 package io.distlock.lock.interceptor.database;
 
-import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
-import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.jdbc.DatabaseProduct;
+import io.distlock.jdbc.DriverConnection;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.engine.Acquisition;
 import io.distlock.spring.ActiveSynchronizations;
@@ -12,9 +11,12 @@ import io.distlock.spring.jdbc.DataSourceKind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -22,7 +24,6 @@ import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ConcurrentReferenceHashMap;
 
 /**
  * Makes a writing transaction under an exclusive lock also hold an advisory lock of its database. If a pause or a failover gives a lock two
@@ -38,20 +39,20 @@ public final class AdvisoryLocks {
 
     final String keyPrefix;
     final Duration waitTime;
-
-    private final Problems problems;
+    final AdvisorySupport support;
 
     /** The data sources on which a manager has begun a transaction. JTA binds no connection when it begins one. */
     private final Map<Object, DataSourceKind> dataSources = new ConcurrentHashMap<>();
 
-    /** Whether advisory locks work, by URL and data source. Absent before the first use. */
-    private final Map<String, Boolean> databases = new ConcurrentReferenceHashMap<>();
+    /** The quotas of each distributed transaction, by database. */
+    private final Map<DeferredCommit, Map<String, BranchQuota>> quotas =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     /** @param waitTime applies if the request of a lock has an unlimited wait */
-    public AdvisoryLocks(String keyPrefix, Duration waitTime, Problems problems) {
+    public AdvisoryLocks(String keyPrefix, Duration waitTime, Problems problems, LongSupplier nanoTime) {
         this.keyPrefix = keyPrefix;
         this.waitTime = waitTime;
-        this.problems = problems;
+        this.support = new AdvisorySupport(problems, nanoTime);
     }
 
     /** Learns the data source of a transaction that has just begun, and returns it. */
@@ -112,19 +113,13 @@ public final class AdvisoryLocks {
         }
     }
 
-    /** Null before the first use. */
+    /** Null unless the thread's work joins a distributed transaction. */
     @Nullable
-    Boolean worksIn(String database) {
-        return databases.get(database);
-    }
-
-    void worked(String database) {
-        databases.putIfAbsent(database, true);
-    }
-
-    void failed(String database, String cause) {
-        databases.put(database, false);
-        problems.warn(LockProblem.NO_ADVISORY_LOCKS, new Detail(cause));
+    BranchQuota quotaOf(String database) {
+        return DeferredCommit.joining()
+                .map(commit -> quotas.computeIfAbsent(commit, any -> new ConcurrentHashMap<>())
+                        .computeIfAbsent(database, any -> new BranchQuota()))
+                .orElse(null);
     }
 
     private @Nullable AdvisoryTransaction transactionOf(Object dataSource, ConnectionHolder holder)
@@ -145,6 +140,14 @@ public final class AdvisoryLocks {
                 && DeferredCommit.joining().isEmpty();
         if (connection.getAutoCommit() || !(isMySql || product == DatabaseProduct.POSTGRESQL)) {
             return null;
+        }
+        if (!DriverConnection.isOneSession(connection)) {
+            support.warn(
+                    "its connections do not lead to one session of a known driver, as with sharding or load balancing");
+            if (isMySql) {
+                return null; // the release could go to another session, whereas PostgreSQL's lock ends with its
+                // transaction
+            }
         }
         String database = connection.getMetaData().getURL() + " " + System.identityHashCode(dataSource);
         AdvisoryTransaction first = new AdvisoryTransaction(this, holder, database, isMySql);

@@ -1,6 +1,8 @@
 package io.distlock.lock.interceptor.database;
 
 import io.distlock.digest.Sha256;
+import io.distlock.jdbc.MultiWriterCluster;
+import io.distlock.jdbc.Sql;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.engine.Acquisition;
@@ -11,11 +13,11 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +45,6 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
     /** Fewer locks cost less to take again than the query for the notes of a branch. */
     private static final int NOTED_LOCKS_MIN = 8;
 
-    /** ER_UNKNOWN_ERROR, with which proxies reject a function. */
-    private static final int MYSQL_UNKNOWN_ERROR = 1105;
-
     private static final String POSTGRES_KEY = "hashtextextended(concat(current_schema(), CAST(? AS text)), 0)";
 
     /** Druid's wall filter rejects {@code current_database} in a subquery, so the row of our own session provides the database. */
@@ -56,6 +56,7 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
 
     private final ConnectionHolder holder;
     private final AdvisoryLocks locks;
+    private final AdvisorySupport support;
     private final Connection connection;
     private final String database;
     private final boolean isMySql;
@@ -79,6 +80,7 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
     AdvisoryTransaction(AdvisoryLocks locks, ConnectionHolder holder, String database, boolean isMySql)
             throws SQLException {
         this.locks = locks;
+        this.support = locks.support;
         this.holder = holder;
         this.connection = holder.getConnection();
         this.database = database;
@@ -97,16 +99,11 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
 
     /** See {@link AdvisoryLocks#take(Object, List)}. */
     boolean take(List<Acquisition> wanted) throws SQLException {
-        List<Acquisition> missing = new ArrayList<>();
-        int room = AdvisoryLocks.KEYS_MAX - held.size();
-        for (Acquisition each : wanted.stream()
-                .distinct()
-                .sorted(Comparator.comparing(one -> one.key().id()))
-                .toList()) {
-            if (held.contains(each) ? undone.contains(each) : room-- > 0) {
-                missing.add(each);
-            }
+        if (isEnded || support.isMissing(database)) {
+            return false;
         }
+        BranchQuota quota = locks.quotaOf(database);
+        List<Acquisition> missing = missingOf(wanted, quota);
         Set<Acquisition> ofBranch = missing.size() < NOTED_LOCKS_MIN ? new HashSet<>() : heldByBranch();
         // An independent transaction passes only if it finds the one that has taken the lock.
         missing.stream().filter(each -> each.advisoryLocks().isEmpty()).forEach(ofBranch::remove);
@@ -114,12 +111,15 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
         missing.removeIf(ofBranch::contains);
         boolean isFirst = false;
         long start = System.nanoTime();
-        while (!isEnded && !missing.isEmpty() && !Boolean.FALSE.equals(locks.worksIn(database))) {
+        while (!missing.isEmpty() && !support.isMissing(database)) {
             List<Long> answers = tryLocks(missing);
             for (int i = answers.size() - 1; i >= 0; i--) {
                 Acquisition each = missing.get(i);
                 if (answers.get(i) == 1) {
                     isFirst |= held.add(each) && each.advisoryLockTaken(this);
+                    if (quota != null) {
+                        quota.admit(schema, each.key());
+                    }
                     undone.remove(each);
                     ofBranch.add(each);
                     missing.remove(i);
@@ -165,6 +165,27 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
         }
     }
 
+    /** Returns the locks that this transaction lacks and has room for, in the order of their keys. */
+    private List<Acquisition> missingOf(List<Acquisition> wanted, @Nullable BranchQuota quota) throws SQLException {
+        List<Acquisition> missing = wanted.stream()
+                .distinct()
+                .filter(each -> !held.contains(each) || undone.contains(each))
+                .sorted(Comparator.comparing(each -> each.key().id()))
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (quota != null && !quota.hasRoomFor(missing.size())) {
+            select("", List.of()); // reads the current schema
+            missing.removeIf(each -> !quota.admit(schema, each.key()));
+        }
+        int room = AdvisoryLocks.KEYS_MAX - held.size();
+        List<Acquisition> admitted = new ArrayList<>();
+        for (Acquisition each : missing) {
+            if (held.contains(each) || room-- > 0) {
+                admitted.add(each);
+            }
+        }
+        return admitted;
+    }
+
     /** Returns the mutable set of locks that earlier local transactions have left in the same branch of a distributed transaction. */
     @SuppressWarnings("unchecked") // only this method uses that key
     private Set<Acquisition> heldByBranch() {
@@ -174,32 +195,64 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
                 .orElseGet(HashSet::new);
     }
 
-    /** Returns no answers if the database lacks the function or the right to it. */
+    /** Returns no answers if the database does not offer advisory locks. */
     private List<Long> tryLocks(List<Acquisition> missing) throws SQLException {
-        // An error would abort a transaction of PostgreSQL.
-        Savepoint before = isMySql || locks.worksIn(database) != null ? null : connection.setSavepoint();
+        Savepoint before = null;
         List<Long> answers = List.of();
         try {
+            if (!isMySql && !support.hasWorked(database)) {
+                before = connection.setSavepoint(); // an error would abort the transaction
+            }
             answers = select(
                     isMySql ? "GET_LOCK(?, 0)" : "CAST(pg_try_advisory_xact_lock(" + POSTGRES_KEY + ") AS int)",
                     namesOf(missing));
-            locks.worked(database);
+            if (support.worked(database) && isMySql) {
+                checkCluster();
+            }
         } catch (SQLException e) {
-            if (!String.valueOf(e.getSQLState()).matches("42...|0A...") && e.getErrorCode() != MYSQL_UNKNOWN_ERROR) {
+            if (!support.meansMissing(database, e)) {
                 isInDoubt = true;
                 throw e;
             }
-            locks.failed(database, String.valueOf(e.getMessage()));
+            support.missing(database, String.valueOf(e.getMessage()));
             if (before != null) {
                 connection.rollback(before);
             } else if (!isMySql) {
-                throw e;
+                requireUsable(e);
             }
         }
         if (before != null) {
-            connection.releaseSavepoint(before);
+            release(before);
         }
         return answers;
+    }
+
+    /** Throws the error if it has aborted the transaction, whose commit would silently store nothing. */
+    private void requireUsable(SQLException error) throws SQLException {
+        try {
+            Sql.execute(connection, "SELECT 1");
+        } catch (SQLException aborted) {
+            error.addSuppressed(aborted);
+            throw error;
+        }
+    }
+
+    private void release(Savepoint savepoint) throws SQLException {
+        try {
+            connection.releaseSavepoint(savepoint);
+        } catch (SQLFeatureNotSupportedException e) {
+            logger.debug("The savepoint remains until the transaction ends", e);
+        }
+    }
+
+    /** The locks stay in use, because they protect an application that writes to one node. */
+    private void checkCluster() {
+        try {
+            MultiWriterCluster.of(connection)
+                    .ifPresent(cluster -> support.warn("in a %s cluster, they cover only one node".formatted(cluster)));
+        } catch (SQLException e) {
+            logger.debug("Cannot determine whether the database has several writers", e);
+        }
     }
 
     /** Whether another transaction of the same holder has the lock. One of another data source may use this database too. */
@@ -243,7 +296,7 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
         try {
             if (!held.isEmpty() && select("RELEASE_LOCK(?)", namesOf(held)).contains(0L)) {
                 isInDoubt = true;
-                locks.failed(database, "the session changes after a commit, as with a load-balancing driver");
+                support.missing(database, "the session changes after a commit, as with a load-balancing driver");
             }
         } catch (SQLException | RuntimeException e) {
             isInDoubt = true;
@@ -268,8 +321,8 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
 
     /** Evaluates an expression for each parameter, in one statement. NULL becomes 0. */
     private List<Long> select(String expression, List<?> parameters) throws SQLException {
-        String columns = (isMySql ? "CONNECTION_ID(), " : "pg_backend_pid(), current_schema(), ")
-                + String.join(", ", Collections.nCopies(parameters.size(), expression));
+        String columns = (isMySql ? "CONNECTION_ID()" : "pg_backend_pid(), current_schema()")
+                + (", " + expression).repeat(parameters.size());
         try (PreparedStatement select = connection.prepareStatement(SqlDialect.LOCK_QUERY + columns)) {
             for (int i = 0; i < parameters.size(); i++) {
                 select.setObject(i + 1, parameters.get(i));

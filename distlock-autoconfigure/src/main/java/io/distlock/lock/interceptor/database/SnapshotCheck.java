@@ -13,13 +13,15 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ConcurrentReferenceHashMap;
 
 /**
  * Rejects a lock whose writing {@code REPEATABLE READ} transaction on MySQL or MariaDB may have an older snapshot. Other databases reject the
- * stale update themselves, so they get a warning, unless the snapshot is ours or the application lists the problem as rejected. Thread-safe.
+ * stale update themselves, so they get a warning, unless the snapshot is ours or the application lists the problem as rejected. So does a
+ * connection that does not reveal its state. Thread-safe.
  */
 public final class SnapshotCheck {
 
@@ -66,11 +68,8 @@ public final class SnapshotCheck {
                     }
                 } else if (joined == null && InnoDbSnapshot.isMarked(connection)) {
                     marked.add(connection);
-                } else if (joined == null) {
-                    // The targets of a router can have different defaults, so the server confirms the level.
-                    mayHave |= isRepeatableRead(resource.getKey(), connection)
-                            && InnoDbSnapshot.hasUsedTable(connection)
-                            && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ;
+                } else if (joined == null && isRepeatableRead(resource.getKey(), connection)) {
+                    mayHave |= hasInnoDbSnapshot(lockName, connection);
                 }
             }
             return mayHave;
@@ -81,6 +80,19 @@ public final class SnapshotCheck {
             throw new LockStoreException(
                     "Cannot check the transaction of lock '%s': %s".formatted(lockName, e.getMessage()), e);
         }
+    }
+
+    private boolean hasInnoDbSnapshot(String lockName, Connection connection) throws SQLException {
+        Optional<Boolean> hasUsedTable = InnoDbSnapshot.hasUsedTable(connection);
+        // The targets of a router can have different defaults, so the server confirms the level.
+        if (!hasUsedTable.orElse(true)
+                || connection.getTransactionIsolation() != Connection.TRANSACTION_REPEATABLE_READ) {
+            return false;
+        }
+        if (hasUsedTable.isEmpty() && !TestTransactions.isActive()) {
+            problems.report(LockProblem.UNKNOWN_SNAPSHOT, lockName);
+        }
+        return hasUsedTable.isPresent();
     }
 
     private boolean isRepeatableRead(Object dataSource, Connection connection) throws SQLException {

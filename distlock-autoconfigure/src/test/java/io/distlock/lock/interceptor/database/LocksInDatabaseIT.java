@@ -29,7 +29,10 @@ import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.lock.spi.ForwardingLockStore;
 import io.distlock.lock.spi.LockStore;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -44,6 +47,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,7 +57,6 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.aop.MethodBeforeAdvice;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -81,6 +86,8 @@ class LocksInDatabaseIT {
     private static final boolean POSTGRES = DatabaseServer.isPostgres();
     private static final LockRequest STOCK = LockRequest.of("stock", "pen");
     private static final LockRequest PRICE = LockRequest.of("price", "pen");
+
+    private static final String PROBE = "SET @@transaction_read_only.*|SELECT @@in_transaction";
 
     private static DatabaseServer server;
 
@@ -127,7 +134,7 @@ class LocksInDatabaseIT {
             elsewhere(() -> {
                 assertThatThrownBy(() -> second.locked(STOCK, second::sell))
                         .isInstanceOf(LockNotAcquiredException.class)
-                        .hasMessageContaining(session);
+                        .hasMessageContainingAll(session, "distlock.key-prefix");
                 assertThatThrownBy(() -> second.commit(() -> second.locks.acquire(STOCK)))
                         .hasMessageContaining(session);
                 assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
@@ -400,6 +407,134 @@ class LocksInDatabaseIT {
     }
 
     @Test
+    void generalErrorAfterASuccessFailsOnlyThatCall(CapturedOutput output) {
+        AtomicReference<SQLException> failure = new AtomicReference<>();
+        Instance flaky = new Instance(intercepting(call -> {
+            SQLException next = isLockQuery(call) ? failure.getAndSet(null) : null;
+            if (next != null) {
+                throw next;
+            }
+            return call.proceed();
+        }));
+        flaky.locked(STOCK, () -> {});
+
+        for (SQLException error :
+                List.of(new SQLException("no tablet", "HY000", 1105), new SQLException("quota", "42000", 1226))) {
+            failure.set(error);
+
+            assertThatThrownBy(() -> flaky.locked(STOCK, flaky::sell)).hasCause(error);
+            flaky.locked(STOCK, () -> assertThat(isBlocked(second, STOCK)).isTrue());
+        }
+
+        assertThat(first.sales()).isZero();
+        assertThat(output).doesNotContain(LockProblem.NO_ADVISORY_LOCKS.tag());
+    }
+
+    @Test
+    void driverWithoutSavepointsCommits() {
+        for (String unsupported : List.of("setSavepoint", "releaseSavepoint")) {
+            Instance limited = new Instance(intercepting(call -> {
+                if (call.getMethod().getName().equals(unsupported)) {
+                    throw new SQLFeatureNotSupportedException(unsupported);
+                }
+                return call.proceed();
+            }));
+
+            limited.locked(STOCK, limited::sell);
+        }
+
+        assertThat(first.sales()).isEqualTo(2);
+    }
+
+    @Test
+    void shardingDriverGetsNoLockThatAnotherSessionWouldHaveToRelease(CapturedOutput output) throws SQLException {
+        try (Connection otherShard = server.dataSource().getConnection()) {
+            Instance sharded = new Instance(intercepting(call -> switch (call.getMethod()
+                    .getName()) {
+                case "abort" -> throw new SQLFeatureNotSupportedException("abort");
+                case "prepareStatement" ->
+                    sqlOf(call).contains("RELEASE_LOCK") ? otherShard.prepareStatement(sqlOf(call)) : call.proceed();
+                default -> hidingTheDriver(call);
+            }));
+
+            sharded.locked(STOCK, () -> {
+                sharded.sell();
+                assertThat(isBlocked(second, STOCK)).isEqualTo(POSTGRES);
+            });
+            second.locked(STOCK, second::sell);
+        }
+
+        assertThat(first.sales()).isEqualTo(2);
+        assertThat(output).containsOnlyOnce(LockProblem.NO_ADVISORY_LOCKS.tag());
+    }
+
+    /** Only Connector/J changes the session of such a connection. */
+    @Test
+    void loadBalancedConnectionTakesNoLock() {
+        String url = server.jdbcUrl().replace("jdbc:mysql:", "jdbc:mysql:loadbalance:");
+
+        new Instance(pool(url))
+                .locked(STOCK, () -> assertThat(isBlocked(second, STOCK)).isEqualTo(url.equals(server.jdbcUrl())));
+    }
+
+    @Test
+    void clusterWithSeveralWritersWarnsAndStillLocksItsNode(CapturedOutput output) {
+        first.locked(STOCK, first::sell);
+        assertThat(output).doesNotContain(LockProblem.NO_ADVISORY_LOCKS.tag());
+
+        for (String variable : List.of("'wsrep_on', 'ON'", "'group_replication_single_primary_mode', 'OFF'")) {
+            new Instance(rewriting(sql -> sql.set(sql.get().replaceAll("SHOW VARIABLES.*", "SELECT " + variable))))
+                    .locked(STOCK, () -> assertThat(isBlocked(second, STOCK)).isTrue());
+        }
+
+        assertThat(output.getAll().lines().filter(line -> line.contains(LockProblem.NO_ADVISORY_LOCKS.tag())))
+                .hasSize(POSTGRES ? 0 : 2);
+    }
+
+    @Test
+    void proxyThatAnswersTheProbeDoesNotHideASnapshot(CapturedOutput output) {
+        Instance proxied = new Instance(rewriting(sql -> sql.set(sql.get().replaceAll(PROBE, "DO 0"))));
+
+        proxied.commit(() -> proxied.locks.run(PRICE, () -> proxied.locks.run(STOCK, proxied::sell)));
+        Throwable failure = catchThrowable(() -> proxied.commit(() -> {
+            assertThat(proxied.sales()).isOne();
+            proxied.locks.run(STOCK, proxied::sell);
+        }));
+
+        if (POSTGRES) {
+            assertThat(failure).isNull();
+        } else {
+            assertThat(failure).hasMessageContaining(LockProblem.INSIDE_SNAPSHOT.tag());
+        }
+        assertThat(output).doesNotContain(LockProblem.UNKNOWN_SNAPSHOT.tag());
+    }
+
+    @Test
+    void connectionThatDoesNotRevealASnapshotWarnsAndCommits(CapturedOutput output) {
+        MethodInterceptor vitess = call -> {
+            if (sqlOf(call).matches(PROBE)) {
+                call.getArguments()[0] = "START TRANSACTION";
+            }
+            return call.getMethod().getName().equals("getDatabaseProductVersion") ? "8.4.6-Vitess" : call.proceed();
+        };
+        MethodInterceptor firewall = call -> {
+            if (sqlOf(call).matches(PROBE)) {
+                throw new SQLException("denied");
+            }
+            return call.proceed();
+        };
+
+        for (MethodInterceptor proxy : List.of(vitess, firewall, LocksInDatabaseIT::hidingTheDriver)) {
+            Instance proxied = new Instance(intercepting(proxy));
+            proxied.commit(() -> proxied.locks.run(STOCK, proxied::sell));
+        }
+
+        assertThat(first.sales()).isEqualTo(3);
+        assertThat(output.getAll().lines().filter(line -> line.contains(LockProblem.UNKNOWN_SNAPSHOT.tag())))
+                .hasSize(POSTGRES ? 0 : 3);
+    }
+
+    @Test
     void failedReleaseLeavesNoLockInThePool() {
         for (String release : List.of("missing_function(", "RELEASE_LOCK(CONCAT('another', ")) {
             Instance failing = new Instance(rewriting(sql -> sql.set(
@@ -555,23 +690,52 @@ class LocksInDatabaseIT {
         };
     }
 
-    /** The pool, with a change to the SQL of each prepared statement. */
+    /** The pool, with a change to the SQL of each statement. */
     private DataSource rewriting(Consumer<AtomicReference<String>> change) {
+        return intercepting(call -> {
+            AtomicReference<String> sql = new AtomicReference<>(sqlOf(call));
+            if (!sqlOf(call).isEmpty()) {
+                change.accept(sql);
+                call.getArguments()[0] = sql.get();
+            }
+            return call.proceed();
+        });
+    }
+
+    /** The pool, with an interceptor around its connections, their plain statements and their metadata. */
+    private DataSource intercepting(MethodInterceptor interceptor) {
         return new DelegatingDataSource(pool) {
             @Override
             public Connection getConnection() throws SQLException {
-                ProxyFactory proxy = new ProxyFactory(new Class<?>[] {Connection.class});
-                proxy.setTarget(super.getConnection());
-                proxy.addAdvice((MethodBeforeAdvice) (method, arguments, target) -> {
-                    if (method.getName().equals("prepareStatement")) {
-                        AtomicReference<String> sql = new AtomicReference<>((String) arguments[0]);
-                        change.accept(sql);
-                        arguments[0] = sql.get();
-                    }
-                });
-                return (Connection) proxy.getProxy();
+                return (Connection) intercepted(Connection.class, super.getConnection(), interceptor);
             }
         };
+    }
+
+    private static Object intercepted(Class<?> type, Object target, MethodInterceptor interceptor) {
+        ProxyFactory proxy = new ProxyFactory(new Class<?>[] {type});
+        proxy.setTarget(target);
+        proxy.addAdvice((MethodInterceptor) call -> {
+            Object result = interceptor.invoke(call);
+            Class<?> returned = call.getMethod().getReturnType();
+            return returned == Statement.class || returned == DatabaseMetaData.class
+                    ? intercepted(returned, result, interceptor)
+                    : result;
+        });
+        return proxy.getProxy();
+    }
+
+    private static @Nullable Object hidingTheDriver(MethodInvocation call) throws Throwable {
+        return call.getMethod().getName().equals("isWrapperFor") ? false : call.proceed();
+    }
+
+    /** Empty if the call has no SQL. */
+    private static String sqlOf(MethodInvocation call) {
+        return call.getMethod().getName().matches("prepareStatement|execute.*") ? (String) call.getArguments()[0] : "";
+    }
+
+    private static boolean isLockQuery(MethodInvocation call) {
+        return sqlOf(call).matches(".*(GET_LOCK|pg_try_advisory_xact_lock).*");
     }
 
     private HikariDataSource pool(String url) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -140,6 +141,26 @@ class LocksInDistributedWorkIT {
 
             joined.methods.transactional(() ->
                     assertThat(catchThrowable(() -> elsewhere(sale)) != null).isEqualTo(DatabaseServer.isPostgres()));
+        });
+    }
+
+    /** Each key sorts before all earlier ones, so it is among the first 64 of its local transaction. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void distributedTransactionTakesAtMost64AdvisoryLocks(boolean someRollBack) {
+        joined.methods.distributed(() -> {
+            for (int key = 199; key >= 100; key--) {
+                boolean rollsBack = someRollBack && key % 30 == 0;
+                var unused = catchThrowable(() ->
+                        joined.methods.transactional(() -> assertThat(rollsBack).isFalse()));
+                joined.locks.run(LockRequest.of("item", key), () -> joined.methods.transactional(joined::sell));
+            }
+
+            if (DatabaseServer.isPostgres()) {
+                assertThat(joined.jdbc.queryForList(
+                                "SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()"))
+                        .hasSize(64);
+            }
         });
     }
 

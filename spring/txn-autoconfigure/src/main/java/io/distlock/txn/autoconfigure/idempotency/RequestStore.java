@@ -69,7 +69,9 @@ final class RequestStore {
             Connection connection = table.connection();
             boolean marks = InnoDbSnapshot.needsMark(connection)
                     && DeferredCommit.joining().isEmpty()
-                    && (isUnused || InnoDbSnapshot.isMarked(connection) || !InnoDbSnapshot.hasUsedTable(connection));
+                    && (isUnused
+                            || InnoDbSnapshot.isMarked(connection)
+                            || !InnoDbSnapshot.hasUsedTable(connection).orElse(true));
             Step<Optional<String>> claim = same -> same.claim(request, properties.retention(), waitTime, onMismatch);
             Optional<String> result =
                     HarmlessRejection.participates(status) ? underSavepoint(claim, table, status) : claim.run(table);
