@@ -188,7 +188,7 @@ class FencedJpaTransactionTests {
         LockLostListenerRegistrar registrar(
                 ObjectProvider<ConfigurableTransactionManager> managers, DistributedLockAdvisor advisor) {
             return new LockLostListenerRegistrar(
-                    managers,
+                    managers::forEach,
                     new LockLostTransactionListener(advisor),
                     new FencingTransactionListener(advisor, key -> key.name().equals("stock")));
         }

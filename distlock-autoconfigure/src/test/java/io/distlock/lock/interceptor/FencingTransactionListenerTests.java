@@ -209,8 +209,9 @@ class FencingTransactionListenerTests {
         @Bean
         LockLostListenerRegistrar registrar(
                 ObjectProvider<ConfigurableTransactionManager> managers, DistributedLockAdvisor advisor) {
-            return new LockLostListenerRegistrar(managers, new FencingTransactionListener(advisor, key -> !key.name()
-                    .equals("excluded")));
+            return new LockLostListenerRegistrar(
+                    managers::forEach,
+                    new FencingTransactionListener(advisor, key -> !key.name().equals("excluded")));
         }
     }
 

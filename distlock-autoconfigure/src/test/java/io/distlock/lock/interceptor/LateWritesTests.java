@@ -58,7 +58,7 @@ class LateWritesTests {
         @Bean
         LockLostListenerRegistrar registrar(
                 ObjectProvider<ConfigurableTransactionManager> managers, DistributedLockAdvisor advisor) {
-            return new LockLostListenerRegistrar(managers, new LockLostTransactionListener(advisor));
+            return new LockLostListenerRegistrar(managers::forEach, new LockLostTransactionListener(advisor));
         }
     }
 

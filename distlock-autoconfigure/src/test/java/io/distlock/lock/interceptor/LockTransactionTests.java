@@ -386,7 +386,7 @@ class LockTransactionTests {
                 ObjectProvider<ConfigurableTransactionManager> managers,
                 LockKeepingTransactionListener keeping,
                 LockLostTransactionListener listener) {
-            return new LockLostListenerRegistrar(managers, keeping, listener);
+            return new LockLostListenerRegistrar(managers::forEach, keeping, listener);
         }
     }
 

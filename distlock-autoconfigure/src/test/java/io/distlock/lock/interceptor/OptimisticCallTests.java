@@ -452,7 +452,7 @@ class OptimisticCallTests {
         @Bean
         LockLostListenerRegistrar registrar(
                 ObjectProvider<ConfigurableTransactionManager> managers, OptimisticTransactionListener listener) {
-            return new LockLostListenerRegistrar(managers, listener);
+            return new LockLostListenerRegistrar(managers::forEach, listener);
         }
     }
 

@@ -33,8 +33,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A transaction that reads and writes under a lock loses no update. Each {@link Cell} runs as a {@link Race}, and {@link #expected} states
  * its result. The settings of locks are the defaults, except for a shorter lease on the instance that pauses.
  *
- * <p>After a fault, the promise does not cover JTA, R2DBC, other databases, distributed transactions on MySQL, lazy routers, {@code
- * maxHoldTime}, keys beyond 64, or a value from an earlier transaction. The table has no such cells.
+ * <p>After a fault, the promise does not cover JTA, R2DBC, other databases, clusters with several writers, sharding drivers, distributed
+ * transactions on MySQL, lazy routers, {@code maxHoldTime}, keys beyond 64, or a value from an earlier transaction. The table has no such
+ * cells.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LostUpdatesIT {
@@ -106,6 +107,17 @@ class LostUpdatesIT {
         verify(Manager.JPA, disturbance, cells);
     }
 
+    /** Spring Boot declares its JPA manager with a type that does not show that it accepts listeners. */
+    @Tag("database")
+    @Test
+    void noUpdateIsLostWithLazyInitialization() throws SQLException {
+        List<Cell> cells = Cell.all(Manager.JPA, Disturbance.RESTART).stream()
+                .filter(cell -> cell.form() == Form.ANNOTATION && cell.stop() == Stop.IN_COMMIT)
+                .toList();
+
+        verify(Manager.JPA, Disturbance.RESTART, cells, "spring.main.lazy-initialization=true");
+    }
+
     @Tag("database")
     @Test
     void withoutAdvisoryLocksARestartLosesUpdates() {
@@ -126,11 +138,14 @@ class LostUpdatesIT {
         });
     }
 
-    private void verify(Manager manager, Disturbance disturbance, List<Cell> cells) throws SQLException {
+    private void verify(Manager manager, Disturbance disturbance, List<Cell> cells, String... properties)
+            throws SQLException {
         Instance first = disturbance == Disturbance.PAUSE
                 ? deployment.instance(manager, "first", "distlock.lease-time=3s")
-                : deployment.instance(manager, "first");
-        Instance second = disturbance == Disturbance.LOCAL_CONTENTION ? first : deployment.instance(manager, "second");
+                : deployment.instance(manager, "first", properties);
+        Instance second = disturbance == Disturbance.LOCAL_CONTENTION
+                ? first
+                : deployment.instance(manager, "second", properties);
 
         List<String> violations = run(disturbance, cells, first, second).stream()
                 .flatMap(race -> violation(race, expected(race.cell))

@@ -12,17 +12,18 @@ import io.distlock.lock.interceptor.call.LockedData;
 import io.distlock.lock.interceptor.database.AdvisoryLocks;
 import io.distlock.spring.settings.ApplicationProblems;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecutionListener;
 
@@ -35,6 +36,12 @@ import org.springframework.transaction.TransactionExecutionListener;
 @ConditionalOnBean(DistributedLockAdvisor.class)
 @EnableConfigurationProperties(AdvisoryLockProperties.class)
 public final class DistlockTransactionAutoConfiguration {
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static TransactionManagerBeans lockTransactionManagerBeans(ListableBeanFactory beans) {
+        return new TransactionManagerBeans(beans);
+    }
 
     /** First, so that it also knows of a commit that another one refuses. */
     @Bean
@@ -59,17 +66,21 @@ public final class DistlockTransactionAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     LockLostListenerRegistrar lockLostListenerRegistrar(
-            ObjectProvider<ConfigurableTransactionManager> managers,
+            TransactionManagerBeans managers,
             LockKeepingTransactionListener lockKeeping,
             LockLostTransactionListener lockLost,
             OptimisticTransactionListener optimistic) {
-        return new LockLostListenerRegistrar(managers, lockKeeping, lockLost, optimistic);
+        return new LockLostListenerRegistrar(
+                action -> managers.forEach((name, manager) -> action.accept(manager)),
+                lockKeeping,
+                lockLost,
+                optimistic);
     }
 
     /** Follows the registrar above, so that its listeners come last. */
     @Bean
     SmartInitializingSingleton lockBeginListenerRegistrar(
-            ObjectProvider<ConfigurableTransactionManager> managers,
+            TransactionManagerBeans managers,
             DistributedLockAdvisor advisor,
             DistlockProperties properties,
             AdvisoryLockProperties fencing,
@@ -78,16 +89,19 @@ public final class DistlockTransactionAutoConfiguration {
             if (LockedData.HAS_JDBC && fencing.advisoryLocks()) {
                 advisor.data()
                         .use(new AdvisoryLocks(
-                                properties.keyPrefix(), properties.waitTime(), ApplicationProblems.of(beans), System::nanoTime));
+                                properties.keyPrefix(),
+                                properties.waitTime(),
+                                ApplicationProblems.of(beans),
+                                System::nanoTime));
             }
-            for (ConfigurableTransactionManager manager : managers) {
+            managers.forEach((bean, manager) -> {
                 if (manager instanceof PlatformTransactionManager blocking) {
                     manager.addListener(new LockBeginTransactionListener(
                             blocking,
                             advisor.data(),
                             name -> properties.settings(name).onLost().orElse(OnLost.FAIL)));
                 }
-            }
+            });
         };
     }
 }

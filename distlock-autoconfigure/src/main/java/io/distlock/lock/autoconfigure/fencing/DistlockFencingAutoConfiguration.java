@@ -1,13 +1,13 @@
 package io.distlock.lock.autoconfigure.fencing;
 
 import io.distlock.lock.autoconfigure.advice.DistlockTransactionAutoConfiguration;
+import io.distlock.lock.autoconfigure.advice.TransactionManagerBeans;
 import io.distlock.lock.interceptor.DistributedLockAdvisor;
 import io.distlock.lock.interceptor.FencingTransactionListener;
 import io.distlock.spring.jdbc.DatabaseInitializers;
 import io.distlock.spring.jdbc.SchemaMode;
 import io.distlock.spring.settings.ConditionalOnSwitch;
 import javax.sql.DataSource;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -39,10 +39,13 @@ public final class DistlockFencingAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     FencingRegistrar fencingRegistrar(
-            FencingProperties properties, DistributedLockAdvisor advisor, ListableBeanFactory beans) {
+            FencingProperties properties,
+            DistributedLockAdvisor advisor,
+            TransactionManagerBeans managers,
+            ConfigurableListableBeanFactory beans) {
         FencingTransactionListener listener = new FencingTransactionListener(
                 advisor, key -> !properties.excludedLocks().contains(key.name()));
-        return new FencingRegistrar(beans, properties.excludedManagers(), listener);
+        return new FencingRegistrar(beans, managers, properties.excludedManagers(), listener);
     }
 
     @Bean

@@ -24,9 +24,14 @@ import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
 
 class DistlockFencingAutoConfigurationTests {
@@ -69,6 +74,32 @@ class DistlockFencingAutoConfigurationTests {
                             .queryForList("select token from distlock_fence"))
                     .isEmpty();
         });
+    }
+
+    @Test
+    void managerThatALookupMissesGetsEachListenerOnce() {
+        fencing.withUserConfiguration(HiddenManagers.class).run(context -> {
+            assertThat(context.getBeanFactory().containsSingleton("lazy")).isFalse();
+
+            for (String name : List.of("lazy", "qualified", "prototype")) {
+                assertThat(listenersOf((ConfigurableTransactionManager) context.getBean(name)))
+                        .as(name)
+                        .containsExactly(
+                                "LockKeepingTransactionListener",
+                                "LockLostTransactionListener",
+                                "OptimisticTransactionListener",
+                                "LockBeginTransactionListener",
+                                "FencingTransactionListener");
+            }
+        });
+    }
+
+    @Test
+    void lazyManagerCanBeExcluded() {
+        fencing.withUserConfiguration(HiddenManagers.class)
+                .withPropertyValues("distlock.fencing.jdbc.excluded-managers=lazy")
+                .run(context -> assertThat(listenersOf((ConfigurableTransactionManager) context.getBean("lazy")))
+                        .endsWith("LockBeginTransactionListener"));
     }
 
     @Test
@@ -144,5 +175,25 @@ class DistlockFencingAutoConfigurationTests {
         return manager.getTransactionExecutionListeners().stream()
                 .map(listener -> listener.getClass().getSimpleName())
                 .toList();
+    }
+
+    static class HiddenManagers {
+
+        @Bean
+        @Lazy
+        PlatformTransactionManager lazy(DataSource dataSource) {
+            return new JdbcTransactionManager(dataSource);
+        }
+
+        @Bean(defaultCandidate = false)
+        JdbcTransactionManager qualified(DataSource dataSource) {
+            return new JdbcTransactionManager(dataSource);
+        }
+
+        @Bean
+        @Scope("prototype")
+        JdbcTransactionManager prototype(DataSource dataSource) {
+            return new JdbcTransactionManager(dataSource);
+        }
     }
 }

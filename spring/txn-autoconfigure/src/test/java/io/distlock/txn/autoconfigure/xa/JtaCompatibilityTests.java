@@ -239,6 +239,19 @@ class JtaCompatibilityTests {
     }
 
     @Test
+    void lazyManagerThatDeclaresOnlyTheGeneralTypeFailsStartupToo() {
+        runner.withBean(
+                        "other",
+                        org.springframework.transaction.TransactionManager.class,
+                        () -> mock(PlatformTransactionManager.class),
+                        definition -> definition.setLazyInit(true))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll(JtaProblem.MANAGER_REPLACED.tag(), "'other'"));
+    }
+
+    @Test
     void unrelatedManagerThatIsNoDefaultCandidateLeavesTransactionalToJta(CapturedOutput output) {
         runner.withBean("other", PlatformTransactionManager.class, () -> mock(), definition -> ((AbstractBeanDefinition)
                                 definition)
