@@ -2,6 +2,7 @@ package io.distlock.lock.interceptor.database;
 
 import io.distlock.lock.interceptor.session.BoundSession;
 import io.distlock.lock.interceptor.session.SessionCaches;
+import io.distlock.spring.DeferredCommit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Predicate;
@@ -16,20 +17,43 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Inspects a connection that Spring has bound to the thread, without opening it. */
 record BoundConnection(ConnectionHolder holder) {
 
+    /** Whether the thread is known to hold a connection, in a transaction or in Hibernate's session. */
+    static boolean isAnyOpen() {
+        if (DeferredCommit.bound().isPresent()) {
+            return false; // a joined connection would borrow from the pool to answer
+        }
+        for (Object resource :
+                TransactionSynchronizationManager.getResourceMap().values()) {
+            try {
+                if (resource instanceof ConnectionHolder holder
+                        ? holder.getConnectionHandle() != null && new BoundConnection(holder).isOpen()
+                        : SessionCaches.HAS_HIBERNATE && Sessions.isConnected(resource)) {
+                    return true;
+                }
+            } catch (SQLException closed) {
+                return false;
+            }
+        }
+        return false;
+    }
+
     /** False while the application's first statement has yet to obtain the connection, and may choose its route. */
     boolean isOpen() throws SQLException {
         if (!isPlain() && !(SessionCaches.HAS_HIBERNATE && Sessions.areConnected())) {
             return false;
         }
-        // A lazy proxy reveals its state only in this text.
-        Connection connection = holder.getConnection();
-        return !connection.isWrapperFor(ConnectionProxy.class)
-                || !connection.unwrap(ConnectionProxy.class).toString().startsWith("Lazy Connection proxy");
+        return hasTarget(holder.getConnection());
     }
 
     /** Whether the thread still has the connection after the commit. */
     boolean outlastsCommit() {
         return isPlain() || (SessionCaches.HAS_HIBERNATE && Sessions.keepTheirConnections());
+    }
+
+    /** A lazy proxy reveals its state only in this text. */
+    private static boolean hasTarget(Connection connection) throws SQLException {
+        return !connection.isWrapperFor(ConnectionProxy.class)
+                || !connection.unwrap(ConnectionProxy.class).toString().startsWith("Lazy Connection proxy");
     }
 
     /** Any other handle is that of a JPA provider. */
@@ -39,6 +63,13 @@ record BoundConnection(ConnectionHolder holder) {
 
     /** Loaded only with Hibernate. A handle does not reveal its session, so all sessions with a transaction must agree. */
     private static final class Sessions {
+
+        static boolean isConnected(Object resource) throws SQLException {
+            SessionImplementor session = BoundSession.of(resource);
+            LogicalConnectionImplementor logical =
+                    session == null ? null : session.getJdbcCoordinator().getLogicalConnection();
+            return logical != null && logical.isPhysicallyConnected() && hasTarget(logical.getPhysicalConnection());
+        }
 
         static boolean areConnected() {
             return all(LogicalConnectionImplementor::isPhysicallyConnected);
