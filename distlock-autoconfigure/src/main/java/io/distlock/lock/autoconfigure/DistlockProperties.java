@@ -98,9 +98,9 @@ public record DistlockProperties(
     }
 
     private static void requireReplicas(String property, String value) {
-        if (!value.matches("none|majority|[1-9][0-9]?")) {
+        if (!value.matches("connected|none|majority|[1-9][0-9]?")) {
             throw new IllegalArgumentException(
-                    "%s is '%s', must be none, majority or 1 to 99".formatted(property, value));
+                    "%s is '%s', must be connected, none, majority or 1 to 99".formatted(property, value));
         }
     }
 
@@ -120,7 +120,7 @@ public record DistlockProperties(
      * @param release When the lock is released.
      * @param maxAttempts How often a call under an optimistic lock is tried.
      * @param backoff Bound of the first random pause between these attempts.
-     * @param waitForReplicas How many replicas must confirm a grant on Redis: none, a number, or majority.
+     * @param waitForReplicas Replicas that must confirm a grant on Redis: connected, none, a number, or majority.
      */
     public record Lock(
             @Nullable String store,
@@ -201,15 +201,15 @@ public record DistlockProperties(
      * Settings of the Redis store. Its servers are those of a Redis connection factory of the application.
      *
      * @param connectionFactory Name of the Redis connection factory bean to use where there are several.
-     * @param waitForReplicas How many replicas must confirm a grant: none, a number, or majority.
-     * @param replicaTimeout Timeout for replica acknowledgements, after which the grant fails.
+     * @param waitForReplicas Replicas that must confirm a grant: connected (one, while the master lists one as online), none, a number, or majority.
+     * @param replicaTimeout Timeout of one wait for replicas. Keep it well below the command timeout.
      * @param commandTimeout Command timeout, after which the outcome is unknown.
      * @param tokenMargin Additional retention of fencing tokens, to tolerate clock skew.
      * @param batching Whether one script may cover several locks. Disable it behind a proxy that can gain shards.
      */
     public record Redis(
             @Nullable String connectionFactory,
-            @DefaultValue("none") String waitForReplicas,
+            @DefaultValue("connected") String waitForReplicas,
             @DefaultValue("500ms") Duration replicaTimeout,
             @DefaultValue("2s") Duration commandTimeout,
             @DefaultValue("60s") Duration tokenMargin,

@@ -34,7 +34,7 @@ class DistlockPropertiesTests {
         assertThat(properties.keyPrefix()).isEqualTo("distlock");
         assertThat(properties.failFast()).isFalse();
         assertThat(properties.advisorOrder()).isEqualTo(Ordered.LOWEST_PRECEDENCE - 100);
-        assertThat(properties.redis().waitForReplicas()).isEqualTo("none");
+        assertThat(properties.redis().waitForReplicas()).isEqualTo("connected");
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.distlock.devservers;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A Redis master with replicas, without anybody who would fail over. Thread-safe as {@link RedisNode} is.
@@ -15,6 +17,7 @@ import java.util.List;
 public final class RedisReplication implements AutoCloseable {
 
     private static final Duration LINK_LIMIT = Duration.ofSeconds(60);
+    private static final Pattern OFFSET = Pattern.compile("offset=(\\d+)");
 
     private final RedisNode master;
     private final RedisServers replicas;
@@ -63,6 +66,29 @@ public final class RedisReplication implements AutoCloseable {
                     .allMatch(info -> info.get("master_link_status").equals("up")
                             && Long.parseLong(info.get("slave_repl_offset")) >= written);
         });
+    }
+
+    /**
+     * Empties the database of any master, and waits until its first replica has acknowledged that. The stream to a replica can start a
+     * second after its link is up.
+     */
+    public static void awaitAcknowledgement(RedisNode master) {
+        Await.until("a replica of " + master.address() + " is online", LINK_LIMIT, () -> firstReplica(master)
+                .contains("state=online"));
+        master.command("FLUSHDB"); // replicated by every version, also in a cluster, and even without keys
+        long written = Long.parseLong(InfoText.of(master, "replication").get("master_repl_offset"));
+        Await.until("a replica of " + master.address() + " acknowledges", LINK_LIMIT, () -> {
+            Matcher offset = OFFSET.matcher(firstReplica(master));
+            return offset.find() && Long.parseLong(offset.group(1)) >= written;
+        });
+    }
+
+    private static String firstReplica(RedisNode master) {
+        return master.command("INFO", "replication")
+                .lines()
+                .filter(line -> line.startsWith("slave0:"))
+                .findFirst()
+                .orElse("");
     }
 
     /** Ends all servers and removes their directories; may be repeated. */

@@ -9,6 +9,7 @@ import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.LoginRejectedException;
 import io.distlock.lock.spi.Owner;
+import io.distlock.lock.spi.UnconfirmedGrantException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -263,7 +264,9 @@ final class StoreAcquirer {
             abandon(asked);
             return;
         }
-        Optional<Duration> delay = services.options().retry().delayAfter(failures, failure);
+        Optional<Duration> delay = failure instanceof UnconfirmedGrantException
+                ? Optional.of(UnconfirmedGrantException.RETRY_DELAY)
+                : services.options().retry().delayAfter(failures, failure);
         if (delay.isPresent()) {
             attemptAfter(asked, delay.get());
         } else {
@@ -375,7 +378,8 @@ final class StoreAcquirer {
             inFlight = false;
             everFailed = true;
             lastFailure = failure;
-            return ++failures;
+            failures = failure instanceof UnconfirmedGrantException ? 0 : failures + 1;
+            return failures;
         }
 
         private void cancelNextAttempt() {

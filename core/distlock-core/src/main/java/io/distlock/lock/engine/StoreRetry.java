@@ -3,7 +3,10 @@ package io.distlock.lock.engine;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Decides when an attempt to acquire is repeated after the store has failed; always within the wait time of the caller. */
+/**
+ * Decides when an acquisition is retried after the store has failed, always within the caller's wait time. It does not apply to an
+ * {@linkplain io.distlock.lock.spi.UnconfirmedGrantException unconfirmed grant}, which is retried until that time expires.
+ */
 @FunctionalInterface
 public interface StoreRetry {
 

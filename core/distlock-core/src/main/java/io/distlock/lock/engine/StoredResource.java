@@ -10,6 +10,7 @@ import io.distlock.lock.VersionOptions;
 import io.distlock.lock.VersionedResource;
 import io.distlock.lock.spi.MarkResult;
 import io.distlock.lock.spi.Owner;
+import io.distlock.lock.spi.UnconfirmedGrantException;
 import io.distlock.lock.spi.VersionReading;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -56,18 +57,30 @@ record StoredResource(LockKey key, VersionOptions options, VersionEngine engine)
         }
     }
 
+    /** Retries a mark that no replica has confirmed, within the wait time. */
     @Override
     public VersionMark mark(long version) {
         Owner owner = engine.newOwner();
-        StoredMark asked = new StoredMark(
-                this, owner, options.leaseTime(), engine.runtime().nanoTime().getAsLong());
-        MarkResult result;
-        try {
-            result = answer(engine.store().mark(key, version, owner, options.leaseTime()));
-        } catch (LockStoreException unknown) {
-            asked.publishInBackground();
-            throw unknown;
+        WaitBudget budget = new WaitBudget(options.waitTime(), engine.runtime().nanoTime());
+        Duration delay = UnconfirmedGrantException.RETRY_DELAY;
+        while (true) {
+            StoredMark asked = new StoredMark(
+                    this,
+                    owner,
+                    options.leaseTime(),
+                    engine.runtime().nanoTime().getAsLong());
+            try {
+                return accept(asked, version, answer(engine.store().mark(key, version, owner, options.leaseTime())));
+            } catch (LockStoreException unknown) {
+                if (!(unknown instanceof UnconfirmedGrantException && budget.allows(delay) && engine.pause(delay))) {
+                    asked.publishInBackground();
+                    throw unknown;
+                }
+            }
         }
+    }
+
+    private VersionMark accept(StoredMark asked, long version, MarkResult result) {
         if (!(result instanceof MarkResult.Marked marked)) {
             throw conflict("was changed since its version %d was read".formatted(version));
         }

@@ -22,6 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Connections to a cluster. The client has one to each node, and reopens it when it is lost. A silent connection is closed here, without
@@ -31,6 +34,8 @@ final class ClusterConnections implements RedisConnections {
 
     /** The connection to a node, and how many answers came from it. */
     private record Node(LazyConnection<StatefulRedisConnection<String, String>> connection, AtomicLong heard) {}
+
+    private static final Pattern MOVED = Pattern.compile("MOVED \\d+ (.*):(\\d{1,5})");
 
     private final RedisClusterClient client;
     private final LazyConnection<StatefulRedisClusterConnection<String, String>> connection;
@@ -58,26 +63,19 @@ final class ClusterConnections implements RedisConnections {
             RedisClusterNode node = cluster.getPartitions().getPartitionBySlot(slot);
             if (node == null) { // the client refreshes the topology, and reports it if no node has the slot
                 return CompletableFuture.completedFuture(
-                        new NodeConnection(cluster.async(), new AtomicLong(), () -> {}));
+                        new NodeConnection(cluster, cluster.async(), new AtomicLong(), () -> {}));
             }
             RedisClusterNode serving = serving(cluster, node);
             return connect(cluster, serving)
                     .thenApply(master -> serving == node
-                            ? new NodeConnection(cluster.async(), master.heard(), master.reconnect())
+                            ? new NodeConnection(cluster, cluster.async(), master.heard(), master.reconnect())
                             : master);
         });
     }
 
     @Override
-    public CompletableFuture<NodeConnection> masterOf(String key) {
-        int slot = SlotHash.getSlot(key);
-        return connection.get().thenCompose(cluster -> {
-            RedisClusterNode node = cluster.getPartitions().getPartitionBySlot(slot);
-            if (node == null) {
-                throw new RedisException("CLUSTERDOWN no node serves slot %d of %s".formatted(slot, key));
-            }
-            return connect(cluster, serving(cluster, node));
-        });
+    public <T> CompletionStage<T> onMasterOf(String key, Function<NodeConnection, CompletionStage<T>> action) {
+        return follow(masterOf(key), key, action, ClusterClientOptions.DEFAULT_MAX_REDIRECTS);
     }
 
     @Override
@@ -114,11 +112,6 @@ final class ClusterConnections implements RedisConnections {
     public void groupBySlot() {}
 
     @Override
-    public CompletionStage<Void> refresh() {
-        return client.refreshPartitionsAsync();
-    }
-
-    @Override
     public CompletionStage<? extends StatefulRedisPubSubConnection<String, String>> openPubSub(Runnable whenObsolete) {
         return client.refreshPartitionsAsync().thenCompose(done -> client.connectPubSubAsync(TextCodec.UTF_8));
     }
@@ -135,6 +128,43 @@ final class ClusterConnections implements RedisConnections {
         return connection.close().whenComplete((done, failure) -> {
             refreshOptions().ifPresent(options -> options.forget(this));
             nodes.values().forEach(node -> node.connection().close());
+        });
+    }
+
+    private CompletableFuture<NodeConnection> masterOf(String key) {
+        int slot = SlotHash.getSlot(key);
+        return connection.get().thenCompose(cluster -> {
+            RedisClusterNode node = cluster.getPartitions().getPartitionBySlot(slot);
+            if (node == null) {
+                throw new RedisException("CLUSTERDOWN no node serves slot %d of %s".formatted(slot, key));
+            }
+            return connect(cluster, serving(cluster, node));
+        });
+    }
+
+    /** Does not follow {@code ASK}: the importing node rejects a script unless all of its keys exist. */
+    private <T> CompletionStage<T> follow(
+            CompletionStage<NodeConnection> master,
+            String key,
+            Function<NodeConnection, CompletionStage<T>> action,
+            int redirectsLeft) {
+        return master.thenCompose(action).exceptionallyCompose(failure -> {
+            Matcher moved = MOVED.matcher(String.valueOf(Stages.cause(failure).getMessage()));
+            if (redirectsLeft == 0 || !moved.matches()) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return follow(
+                    masterAt(moved.group(1), Integer.parseInt(moved.group(2)), key), key, action, redirectsLeft - 1);
+        });
+    }
+
+    /** A known node needs no new topology. The client refreshes that, at a limited rate, when it redirects the release. */
+    private CompletionStage<NodeConnection> masterAt(String host, int port, String key) {
+        return connection.get().thenCompose(cluster -> {
+            RedisClusterNode node = cluster.getPartitions().getPartition(host, port);
+            return node != null
+                    ? connect(cluster, node)
+                    : client.refreshPartitionsAsync().thenCompose(done -> masterOf(key));
         });
     }
 
@@ -207,7 +237,8 @@ final class ClusterConnections implements RedisConnections {
         Node node = known == null ? add(cluster, master) : known;
         return node.connection()
                 .get()
-                .thenApply(open -> new NodeConnection(open.async(), node.heard(), () -> reconnect(cluster, open)));
+                .thenApply(
+                        open -> new NodeConnection(open, open.async(), node.heard(), () -> reconnect(cluster, open)));
     }
 
     /** By address, which gives the connection that commands on keys take. */

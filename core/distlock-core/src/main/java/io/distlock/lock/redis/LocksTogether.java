@@ -78,9 +78,9 @@ final class LocksTogether {
 
     private CompletionStage<List<AcquireResult>> acquireAtOnce(List<AcquireCommand> commands) {
         CallName name = nameOf("acquire", commands.get(0).key(), commands.size());
-        CompletableFuture<List<AcquireResult>> result = replicas.run(
+        CompletableFuture<List<AcquireResult>> result = replicas.grant(
                 name, scripts.acquireTogether(commands), answers -> answers.get(0) instanceof AcquireResult.Granted);
-        if (!replicas.isOn()) {
+        if (!replicas.requiresReplicas()) {
             return result;
         }
         // grants that too few replicas have are not answered, so nobody would release them

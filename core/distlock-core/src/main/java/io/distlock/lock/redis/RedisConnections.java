@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.netty.util.Timer;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +21,11 @@ interface RedisConnections {
     /** Commands on a key, sent to wherever it is and redirected if it has moved. */
     CompletableFuture<NodeConnection> commands(String key);
 
-    /** Commands on the one connection to the master that serves a key, in order and without redirection. */
-    CompletableFuture<NodeConnection> masterOf(String key);
+    /**
+     * Runs an action on the one connection to the master that serves a key, which keeps its commands in order. If the action fails because
+     * the key has moved, it runs again on the new master.
+     */
+    <T> CompletionStage<T> onMasterOf(String key, Function<NodeConnection, CompletionStage<T>> action);
 
     /** Names of all masters, sorted. */
     CompletableFuture<List<String>> masters();
@@ -42,9 +47,6 @@ interface RedisConnections {
     /** From now on keys are of one group only if they share a slot: a server behind the connections insists on it. */
     void groupBySlot();
 
-    /** Learns again which master serves what. */
-    CompletionStage<Void> refresh();
-
     /**
      * A new connection for hints, which the caller closes.
      *
@@ -60,22 +62,28 @@ interface RedisConnections {
     /**
      * The connection to one server.
      *
+     * @param connection carries the commands
      * @param heard counts what the server has answered, and new connections; one number for each server
      * @param reconnect drops this connection, and no later one; the next use opens one
      * @param queue orders and batches the scripts; null to send each one directly, as in a cluster, where a script covers one slot
      */
     record NodeConnection(
+            StatefulConnection<String, String> connection,
             RedisClusterAsyncCommands<String, String> commands,
             AtomicLong heard,
             Runnable reconnect,
             @Nullable ScriptQueue queue) {
 
-        NodeConnection(RedisClusterAsyncCommands<String, String> commands, AtomicLong heard, Runnable reconnect) {
-            this(commands, heard, reconnect, null);
+        NodeConnection(
+                StatefulConnection<String, String> connection,
+                RedisClusterAsyncCommands<String, String> commands,
+                AtomicLong heard,
+                Runnable reconnect) {
+            this(connection, commands, heard, reconnect, null);
         }
 
         NodeConnection withQueue(ScriptQueue queue) {
-            return new NodeConnection(commands, heard, reconnect, queue);
+            return new NodeConnection(connection, commands, heard, reconnect, queue);
         }
 
         /** Opens the connection anew if no answer has come since, once for all calls that ask for it at the same time. */

@@ -4,8 +4,10 @@ import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.LoginRejectedException;
+import io.lettuce.core.RedisCommandExecutionException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,6 +36,10 @@ final class RedisFailures {
     private static final Code READ_ONLY = code("READONLY");
 
     private static final Code NO_PERMISSION = code("NOPERM");
+
+    /** In lower case. After the errors of Redis come the wordings of proxies and managed services. */
+    private static final Code NOT_OFFERED =
+            code("noperm|unknown command|unsupported|not support|not supported|not allowed|disabled|invalid request");
 
     private static final String ACL_RULES = ACL_COMMANDS
             + " ~distlock:* &distlock:hints:* (in a cluster also +cluster); if distlock.key-prefix is set, use its value in both patterns";
@@ -65,7 +71,7 @@ final class RedisFailures {
             new Advice("NOREPLICAS", "the server has fewer replicas than its min-replicas-to-write"),
             new Advice("CLUSTERDOWN", "the cluster does not serve the slot: see CLUSTER INFO"),
             new Advice(
-                    "TRYAGAIN",
+                    "TRYAGAIN|ASK",
                     "the slot is migrating to another server, and Redis rejects scripts for it until the migration completes"),
             new Advice(CROSS_SLOT, "the keys of one lock must share a slot: is a proxy rewriting keys?"),
             new Advice("MOVED", "the server is part of a cluster: use a cluster client"),
@@ -154,6 +160,14 @@ final class RedisFailures {
     /** Whether the user's ACL rejected the command or one of its keys. */
     static boolean isForbidden(Throwable failure) {
         return has(failure, NO_PERMISSION);
+    }
+
+    /** Whether the server has responded that it lacks the command, or that the user may not run it. */
+    static boolean isNotOffered(Throwable failure) {
+        return Stages.cause(failure) instanceof RedisCommandExecutionException error
+                && NOT_OFFERED
+                        .firstIn(List.of(new Cause(error, textOf(error).toLowerCase(Locale.ROOT))))
+                        .isPresent();
     }
 
     static boolean hasCode(Throwable failure, String code) {

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -34,9 +35,9 @@ import java.util.stream.Stream;
  * one to take it and one to release it; a release reserves the lock for the first waiter, which claims it with one more command.
  * Except in a cluster, concurrent acquires and releases share commands; see {@link RedisLockStoreOptions#batching()}.
  *
- * <p>A grant is as durable as Redis keeps writes: a failover may lose it and let a second holder in. The second one then has
- * the larger fencing token, as long as the clocks of the servers differ by less than the token margin; the resource has to
- * check it. {@link ReplicaPolicy} makes such a loss rarer.
+ * <p>By default, a grant {@linkplain ReplicaPolicy#connected waits for one replica} while its master lists one as online. A failover after
+ * a long partition, or to another replica, can still lose it and admit a second holder. That holder has the larger fencing token, as long
+ * as the clocks of the servers differ by less than the token margin; the resource has to check it.
  *
  * <p>Opens two connections of its own on first use, and one to each sentinel to follow failovers. The client has to reconnect
  * by itself, and to reject commands while it is
@@ -74,10 +75,15 @@ public final class RedisLockStore implements LockStore {
 
     /** Creates a store whose offers last for the given time, which tests lengthen. */
     RedisLockStore(RedisConnections connections, RedisLockStoreOptions options, Duration offer) {
+        this(connections, options, offer, System::nanoTime);
+    }
+
+    /** Creates a store whose knowledge of replicas expires by the given clock. */
+    RedisLockStore(RedisConnections connections, RedisLockStoreOptions options, Duration offer, LongSupplier nanoTime) {
         this.connections = connections;
         this.keySpace = new KeySpace(options.keyPrefix());
         this.calls = new RedisCalls(connections, options.commandTimeout());
-        this.replicas = new ReplicaWait(connections, calls, options.replicaPolicy(), System::nanoTime);
+        this.replicas = new ReplicaWait(connections, calls, options.replicaPolicy(), nanoTime);
         this.scripts = new LockScripts(keySpace, options.tokenMargin(), offer);
         this.together = new LocksTogether(this, connections, keySpace, scripts, calls, replicas);
         this.renewals = new Renewals(connections, keySpace, scripts, replicas);
@@ -112,6 +118,7 @@ public final class RedisLockStore implements LockStore {
      */
     public void reportTo(Problems application) {
         warnings.reportTo(application);
+        replicas.reportTo(application);
         if (connections instanceof StandaloneConnections standalone) {
             standalone.movedName().reportTo(application);
         }
@@ -149,8 +156,8 @@ public final class RedisLockStore implements LockStore {
     private CompletionStage<AcquireResult> acquireOne(AcquireCommand command) {
         CallName name = CallName.of("acquire", command.key());
         CompletableFuture<AcquireResult> result =
-                replicas.run(name, scripts.acquire(command), answer -> answer instanceof AcquireResult.Granted);
-        if (!replicas.isOn()) {
+                replicas.grant(name, scripts.acquire(command), answer -> answer instanceof AcquireResult.Granted);
+        if (!replicas.requiresReplicas()) {
             return result;
         }
         // a grant that too few replicas have is not answered, so nobody would release it

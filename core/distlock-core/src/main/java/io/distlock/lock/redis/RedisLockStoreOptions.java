@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param commandTimeout how long a call of the store may take, connecting included, before its outcome is unknown
  * @param tokenMargin how long the last fencing token is remembered beyond the grant that had it; larger than any jump of
  *     the server's clock
- * @param replicaPolicy how many replicas must have a grant before it is answered
+ * @param replicaPolicy which replicas must confirm a grant before it is returned
  * @param batching whether one script may cover several locks outside a cluster; must be false behind a proxy that can gain shards
  */
 public record RedisLockStoreOptions(
@@ -34,10 +34,14 @@ public record RedisLockStoreOptions(
         requirePositive("tokenMargin", tokenMargin);
     }
 
-    /** Prefix {@code distlock}, 2 s for a call, tokens remembered for 60 s, no waiting for replicas, batching. */
+    /** Prefix {@code distlock}, 2 s for a call, tokens remembered for 60 s, 500 ms for a connected replica, batching. */
     public static RedisLockStoreOptions defaults() {
         return new RedisLockStoreOptions(
-                "distlock", Duration.ofSeconds(2), Duration.ofSeconds(60), ReplicaPolicy.none(), true);
+                "distlock",
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(60),
+                ReplicaPolicy.connected(Duration.ofMillis(500)),
+                true);
     }
 
     public RedisLockStoreOptions withKeyPrefix(String keyPrefix) {

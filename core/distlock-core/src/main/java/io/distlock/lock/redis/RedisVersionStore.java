@@ -39,7 +39,10 @@ final class RedisVersionStore implements VersionStore {
     /** Where replicas are to confirm a grant, they are to confirm a mark too: a lost one lets a second committer in. */
     @Override
     public CompletionStage<MarkResult> mark(LockKey key, long expected, Owner owner, Duration lease) {
-        return replicas.run(nameOf("mark", key), scripts.mark(key, expected, owner, lease), result -> true);
+        return replicas.grant(
+                nameOf("mark", key),
+                scripts.mark(key, expected, owner, lease),
+                result -> result instanceof MarkResult.Marked);
     }
 
     @Override

@@ -55,7 +55,7 @@ final class Renewals {
 
     private CompletionStage<List<RenewalResult>> renew(List<Renewal> group) {
         CallName name = new CallName("renewal", group.size() + " locks");
-        CompletableFuture<List<RenewalResult>> renewed = replicas.run(name, scripts.renew(group), results -> true);
+        CompletableFuture<List<RenewalResult>> renewed = replicas.renew(name, scripts.renew(group));
         return renewed.exceptionallyCompose(failure -> RedisFailures.isCrossSlot(failure) && fallsApart(group)
                 ? run(group)
                 : CompletableFuture.failedFuture(failure));

@@ -3,11 +3,11 @@ package io.distlock.lock.redis;
 import java.time.Duration;
 
 /**
- * How many replicas must have acknowledged a grant or a renewal before it is answered (Redis {@code WAIT}). It narrows the
- * window in which a failover loses a grant and does not close it: Redis may still promote a replica that did not have it.
+ * Which replicas must confirm a grant or an optimistic mark before it is returned (Redis {@code WAIT}). Waiting narrows the window in
+ * which a failover loses a grant, but does not close it: Redis may still promote a replica that did not have the grant.
  *
- * <p>Waiting holds up all commands on the connection of the store. While replicas are missing every attempt takes the
- * whole {@link #timeout()} and fails, so keep it short. Immutable.
+ * <p>A {@code WAIT} delays the later commands on the store's connection, so keep the {@link #timeout()} well below the command timeout.
+ * Under {@link #atLeast} and {@link #majority}, renewals wait too, and every attempt fails while replicas are missing. Immutable.
  */
 public sealed interface ReplicaPolicy {
 
@@ -17,6 +17,15 @@ public sealed interface ReplicaPolicy {
     /** Nobody waits. */
     static ReplicaPolicy none() {
         return new None();
+    }
+
+    /**
+     * One replica, while the master lists one as online; the default. A master without one grants at once, and so does a server that does
+     * not offer {@code WAIT} or {@code INFO}. A replica that has disconnected or is still synchronizing fails no grant, and renewals do not
+     * wait.
+     */
+    static ReplicaPolicy connected(Duration timeout) {
+        return new Connected(timeout);
     }
 
     /** At least so many replicas. */
@@ -38,6 +47,13 @@ public sealed interface ReplicaPolicy {
         @Override
         public Duration timeout() {
             return Duration.ZERO;
+        }
+    }
+
+    /** See {@link ReplicaPolicy#connected}. */
+    record Connected(Duration timeout) implements ReplicaPolicy {
+        public Connected {
+            requirePositive(timeout);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.lock.redis;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.LuaScript.ScriptCall;
 import io.distlock.lock.redis.RedisCalls.CallName;
@@ -10,7 +11,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** Sends a script with a {@code WAIT} right behind it on the same connection, and waits until enough replicas have what it wrote. */
+/**
+ * Runs scripts under a {@link ReplicaPolicy}. Where that requires a number of replicas, each script has a {@code WAIT} right behind it on
+ * the same connection. Thread-safe.
+ */
 final class ReplicaWait {
 
     private static final CompletionStage<Long> NO_ACKS = CompletableFuture.completedFuture(0L);
@@ -19,48 +23,60 @@ final class ReplicaWait {
     private final RedisCalls calls;
     private final ReplicaPolicy policy;
     private final ReplicaCount count;
+    private final ConnectedReplicas connected;
 
     ReplicaWait(RedisConnections connections, RedisCalls calls, ReplicaPolicy policy, LongSupplier nanoTime) {
         this.connections = connections;
         this.calls = calls;
         this.policy = policy;
         this.count = new ReplicaCount(policy, nanoTime);
+        this.connected = new ConnectedReplicas(connections, calls, policy.timeout(), nanoTime);
     }
 
-    boolean isOn() {
-        return !(policy instanceof ReplicaPolicy.None);
+    void reportTo(Problems application) {
+        connected.reportTo(application);
+    }
+
+    /** Whether the policy requires a number of replicas, even if the master has fewer. */
+    boolean requiresReplicas() {
+        return policy instanceof ReplicaPolicy.AtLeast || policy instanceof ReplicaPolicy.Majority;
     }
 
     /**
-     * Runs one script, and waits for the replicas if the policy requires it. Their timeout extends that of the call.
+     * Runs a script that can grant a lock or set a mark. The timeout for replicas is added to that of the call.
      *
-     * @param needsReplicas selects the replies that are returned only after enough replicas have the write
+     * @param isGrant selects the replies that are returned only after the replicas have the write
      */
-    <R> CompletableFuture<R> run(CallName name, ScriptCall<R> script, Predicate<R> needsReplicas) {
-        if (!isOn()) {
+    <R> CompletableFuture<R> grant(CallName name, ScriptCall<R> script, Predicate<R> isGrant) {
+        return policy instanceof ReplicaPolicy.Connected
+                ? connected.run(name, script, isGrant)
+                : run(name, script, isGrant);
+    }
+
+    /** Runs a script that renews grants, which waits only if the policy {@linkplain #requiresReplicas requires replicas}. */
+    <R> CompletableFuture<R> renew(CallName name, ScriptCall<R> script) {
+        return run(name, script, reply -> true);
+    }
+
+    private <R> CompletableFuture<R> run(CallName name, ScriptCall<R> script, Predicate<R> needsReplicas) {
+        if (!requiresReplicas()) {
             return calls.run(name, script);
         }
-        return calls.run(name, policy.timeout(), call -> sendToMaster(call, script)
+        return calls.run(name, policy.timeout(), call -> connections
+                .onMasterOf(script.routingKey(), master -> send(call, master, script))
                 .thenCompose(confirmed -> needsReplicas.test(confirmed.reply())
                         ? confirmed.whenReplicated(name)
                         : CompletableFuture.completedFuture(confirmed.reply())));
     }
 
-    private <R> CompletionStage<Confirmed<R>> sendToMaster(RedisCalls.Call<?> call, ScriptCall<R> script) {
-        CompletionStage<Confirmed<R>> first = send(call, script);
-        return first.exceptionallyCompose(failure -> RedisFailures.hasCode(failure, "MOVED")
-                ? connections.refresh().thenCompose(done -> send(call, script))
-                : CompletableFuture.failedFuture(failure));
-    }
-
-    private <R> CompletionStage<Confirmed<R>> send(RedisCalls.Call<?> call, ScriptCall<R> script) {
-        return connections.masterOf(script.routingKey()).thenCompose(master -> count.needed(call, master)
-                .thenCompose(needed -> {
-                    // a script that is sent a second time needs a second WAIT: the first one asked for older writes
-                    AtomicReference<CompletionStage<Long>> acks = new AtomicReference<>(NO_ACKS);
-                    CompletionStage<R> reply = call.send(master, script, () -> acks.set(waitFor(call, master, needed)));
-                    return reply.thenApply(answer -> new Confirmed<>(answer, needed, acks.get()));
-                }));
+    private <R> CompletionStage<Confirmed<R>> send(
+            RedisCalls.Call<?> call, NodeConnection master, ScriptCall<R> script) {
+        return count.needed(call, master).thenCompose(needed -> {
+            // a script that is sent a second time needs a second WAIT: the first one asked for older writes
+            AtomicReference<CompletionStage<Long>> acks = new AtomicReference<>(NO_ACKS);
+            CompletionStage<R> reply = call.send(master, script, () -> acks.set(waitFor(call, master, needed)));
+            return reply.thenApply(answer -> new Confirmed<>(answer, needed, acks.get()));
+        });
     }
 
     private CompletionStage<Long> waitFor(RedisCalls.Call<?> call, NodeConnection master, int needed) {

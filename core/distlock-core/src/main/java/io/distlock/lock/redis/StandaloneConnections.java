@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,8 +75,8 @@ final class StandaloneConnections implements RedisConnections {
     }
 
     @Override
-    public CompletableFuture<NodeConnection> masterOf(String key) {
-        return commands(key);
+    public <T> CompletionStage<T> onMasterOf(String key, Function<NodeConnection, CompletionStage<T>> action) {
+        return commands(key).thenCompose(action);
     }
 
     @Override
@@ -101,11 +102,6 @@ final class StandaloneConnections implements RedisConnections {
     @Override
     public void groupBySlot() {
         groups.splitBySlot();
-    }
-
-    @Override
-    public CompletionStage<Void> refresh() {
-        return CompletableFuture.completedFuture(null);
     }
 
     @Override
@@ -146,7 +142,7 @@ final class StandaloneConnections implements RedisConnections {
 
     private StatefulRedisConnection<String, String> use(StatefulRedisConnection<String, String> open) {
         movedName.watch(open);
-        NodeConnection direct = new NodeConnection(open.async(), heard, () -> connection.drop(open));
+        NodeConnection direct = new NodeConnection(open, open.async(), heard, () -> connection.drop(open));
         ProbeResult probed = new ProbeResult(nanoTime);
         // the client's own reconnection keeps this connection object
         open.addListener(new RedisConnectionStateListener() {

@@ -186,7 +186,7 @@ class ClusterFailoverIT {
                         .enablePeriodicRefresh(TestTimeout.NEVER)
                         .build())
                 .build()));
-        answer(new ClusterConnections(idle).masterOf("distlock:{" + KEY + "}"));
+        answer(new ClusterConnections(idle).commands("distlock:{" + KEY + "}"));
     }
 
     private void awaitMaster(RedisClusterClient idle, RedisNode expected) {

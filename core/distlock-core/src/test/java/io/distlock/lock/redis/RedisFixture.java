@@ -40,10 +40,13 @@ final class RedisFixture implements AfterEachCallback {
         return open(client -> RedisLockStore.create(client, uri, options));
     }
 
-    /** Opens a store whose probes expire by the given clock. */
+    /** Opens a store whose probes and listings of replicas expire by the given clock. */
     RedisLockStore open(String uri, RedisLockStoreOptions options, LongSupplier nanoTime) {
         return open(client -> new RedisLockStore(
-                new StandaloneConnections(client, RedisURI.create(uri), options, nanoTime), options, LuaScript.OFFER));
+                new StandaloneConnections(client, RedisURI.create(uri), options, nanoTime),
+                options,
+                LuaScript.OFFER,
+                nanoTime));
     }
 
     private RedisLockStore open(Function<RedisClient, RedisLockStore> factory) {

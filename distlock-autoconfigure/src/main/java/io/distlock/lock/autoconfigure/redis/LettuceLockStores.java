@@ -68,7 +68,7 @@ final class LettuceLockStores {
             RedisClusterClient client = RedisClusterClient.create(resources, uris);
             client.setOptions(LockClients.clusterOptions(given));
             return new Created(
-                    stores(properties, options -> RedisLockStore.create(client, options)),
+                    stores(properties, problems, options -> RedisLockStore.create(client, options)),
                     () -> shutdown(client, resources));
         }
         RedisURI uri = uris.get(0);
@@ -76,11 +76,7 @@ final class LettuceLockStores {
         RedisClient client = RedisClient.create(resources, uri);
         client.setOptions(LockClients.options(given));
         return new Created(
-                stores(properties, options -> {
-                    RedisLockStore store = RedisLockStore.create(client, uri, options);
-                    store.reportTo(problems);
-                    return store;
-                }),
+                stores(properties, problems, options -> RedisLockStore.create(client, uri, options)),
                 () -> shutdown(client, resources));
     }
 
@@ -102,13 +98,14 @@ final class LettuceLockStores {
 
     /** One store, or one for each number of replicas that locks wait for. */
     private static LockStore stores(
-            DistlockProperties properties, Function<RedisLockStoreOptions, RedisLockStore> create) {
+            DistlockProperties properties, Problems problems, Function<RedisLockStoreOptions, RedisLockStore> create) {
         String ofMost = properties.redis().waitForReplicas();
         Map<String, RedisLockStore> byReplicas = Stream.concat(
                         Stream.of(ofMost), properties.locks().keySet().stream().map(properties::waitForReplicas))
                 .distinct()
                 .collect(Collectors.toUnmodifiableMap(
                         replicas -> replicas, replicas -> create.apply(options(properties, replicas))));
+        byReplicas.values().forEach(store -> store.reportTo(problems));
         Function<String, RedisLockStore> byLockName =
                 lockName -> Objects.requireNonNull(byReplicas.get(properties.waitForReplicas(lockName)));
         RedisLockStore first = Objects.requireNonNull(byReplicas.get(ofMost));
@@ -119,6 +116,7 @@ final class LettuceLockStores {
         DistlockProperties.Redis redis = properties.redis();
         ReplicaPolicy replicas =
                 switch (waitForReplicas) {
+                    case "connected" -> ReplicaPolicy.connected(redis.replicaTimeout());
                     case "none" -> ReplicaPolicy.none();
                     case "majority" -> ReplicaPolicy.majority(redis.replicaTimeout());
                     default -> ReplicaPolicy.atLeast(Integer.parseInt(waitForReplicas), redis.replicaTimeout());

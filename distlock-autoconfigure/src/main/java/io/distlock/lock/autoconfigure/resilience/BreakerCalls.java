@@ -1,13 +1,18 @@
 package io.distlock.lock.autoconfigure.resilience;
 
+import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockStoreException;
+import io.distlock.lock.spi.UnconfirmedGrantException;
 import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Sends steps to a store unless its circuit breaker is open; an answer is a success, whatever it says. Thread-safe. */
+/**
+ * Sends steps to a store unless its circuit breaker is open. Any result is a success, and a grant that no replica has confirmed is not
+ * counted. Thread-safe.
+ */
 record BreakerCalls(CircuitBreaker breaker, String store) {
 
     /** @param what is not done while the breaker is open, as in {@code Lock 'a' was not asked for} */
@@ -32,6 +37,8 @@ record BreakerCalls(CircuitBreaker breaker, String store) {
             long duration = breaker.getCurrentTimestamp() - start;
             if (failure == null) {
                 breaker.onResult(duration, breaker.getTimestampUnit(), result);
+            } else if (Stages.cause(failure) instanceof UnconfirmedGrantException) {
+                breaker.releasePermission();
             } else {
                 breaker.onError(duration, breaker.getTimestampUnit(), failure);
             }
