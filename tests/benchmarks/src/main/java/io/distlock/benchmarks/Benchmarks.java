@@ -8,6 +8,7 @@ import io.distlock.benchmarks.lock.DatabaseLocks;
 import io.distlock.benchmarks.lock.LockedTransactions;
 import io.distlock.benchmarks.lock.QuorumLocks;
 import io.distlock.benchmarks.lock.RedisLocks;
+import io.distlock.benchmarks.lock.SentinelLocks;
 import io.distlock.benchmarks.lock.ZooKeeperLocks;
 import io.distlock.benchmarks.measure.Subject;
 import io.distlock.benchmarks.messages.Messages;
@@ -77,6 +78,7 @@ public final class Benchmarks {
     private static Map<String, Subject> subjects(Arguments arguments) {
         Map<String, Subject> subjects = new TreeMap<>();
         subjects.put("redis", new RedisLocks(arguments.locks(), arguments.latency()));
+        subjects.put("sentinel", new SentinelLocks());
         subjects.put("zookeeper", new ZooKeeperLocks(arguments.locks()));
         subjects.put("quorum", new QuorumLocks());
         subjects.put("database", new DatabaseLocks(arguments.locks(), arguments.latency(), arguments.databases()));

@@ -11,10 +11,18 @@ final class RedissonLocks implements LockClient {
     private final RedissonClient client;
 
     RedissonLocks(String uri) {
+        this(singleServer(uri));
+    }
+
+    RedissonLocks(Config config) {
+        this.client = Redisson.create(config);
+    }
+
+    private static Config singleServer(String uri) {
         Config config = new Config();
         // the other connections open when they are needed: a hundred clients would begin with thousands
         config.useSingleServer().setAddress(uri).setConnectionMinimumIdleSize(1);
-        this.client = Redisson.create(config);
+        return config;
     }
 
     @Override
