@@ -44,14 +44,6 @@ public final class InnoDbSnapshot {
         return HAS_LOCKS && DatabaseProduct.MYSQL.isBehind(connection);
     }
 
-    /** Whether the next read takes the snapshot of a transaction that is known to have used no table. */
-    public static boolean isPending(Connection connection) throws SQLException {
-        return DatabaseProduct.MYSQL.isBehind(connection)
-                && !connection.getAutoCommit()
-                && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ
-                && !hasUsedTable(connection).orElse(true);
-    }
-
     /**
      * Whether the transaction has used a table, which in an XA branch is always true. Empty if the connection does not reveal it. The success
      * of the probe proves nothing, because ProxySQL and TiDB accept it in any state, so the status of their response decides.
