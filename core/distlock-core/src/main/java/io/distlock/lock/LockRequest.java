@@ -106,7 +106,7 @@ public record LockRequest(
     public static LockRequest of(String name, Object... keyParts) {
         if (keyParts.length == 1 && keyParts[0] instanceof Collection) {
             throw new IllegalArgumentException(
-                    "LockRequest.of would be one lock '%s' for a whole collection. To lock each element, use LockRequest.keys. For one composite key, pass its parts. %s"
+                    "LockRequest.of would be one lock '%s' for a whole collection. To lock each element, use LockRequest.keys. For one composite key, pass its parts, as in parts.toArray(). %s"
                             .formatted(name, LockProblem.COLLECTION_KEY.tag()));
         }
         return of(LockKey.of(name, keyParts));
