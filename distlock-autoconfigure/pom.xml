@@ -115,6 +115,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- only to inspect the application's message converters -->
       <groupId>org.springframework</groupId>
       <artifactId>spring-webmvc</artifactId>

@@ -109,7 +109,10 @@ public interface LockHandle extends AutoCloseable {
     @Override
     void close();
 
-    /** Binds this handle to the calling thread, so that it re-enters the lock until the scope is closed. */
+    /**
+     * Binds this handle to the calling thread, which reenters the lock until the scope is closed. Bind a handle that you get from another
+     * thread: it then {@linkplain LockManager#tryAcquire covers} the transactions that begin here, and no longer those of that thread.
+     */
     default LockContext.Scope bind() {
         return LockContext.bind(this);
     }

@@ -53,6 +53,11 @@ public interface LockManager {
      * <p>With the auto-configured bean, a handle covers the writing transaction in which it is acquired, and those that begin while it is
      * bound. They fail if it is lost, and {@linkplain LockRequest#withRelease keep} an exclusive lock until they end.
      *
+     * <p>An exclusive handle also covers the writing transactions that this thread begins, until it is closed or bound to another thread, or
+     * its servlet request or {@code @Scheduled} run ends. After a loss, that lasts for one more lease, or until the thread acquires the lock
+     * again. A request with a {@code maxHoldTime} or {@link ReleaseTime#AFTER_METHOD} opts out. Only {@link LockHandle#bind()} makes a handle
+     * reentrant.
+     *
      * @return empty if the lock stayed busy, or if the thread was interrupted, whose flag is then set again
      * @throws LockNotAcquiredException if too many calls are waiting, the manager was stopped, or a former holder's transaction stays open
      * @throws LockStoreException if the store did not respond in time; the lock is not held

@@ -439,6 +439,20 @@ class WaysToLockTests {
         assertThat(orders()).isZero();
     }
 
+    @Test
+    void staleTokenOfAnUnboundHandlePreventsALaterCommit() {
+        try (LockHandle handle = locks.acquire(stock.request())) {
+            shop.commit(() -> shop.commit(this::order));
+            shop.jdbc.update("delete from distlock_fence");
+            shop.jdbc.update(
+                    "insert into distlock_fence values (?, ?)", handle.key().id(), Long.MAX_VALUE);
+
+            assertThatThrownBy(() -> shop.commit(this::order)).isInstanceOf(LockLostException.class);
+        }
+
+        assertThat(orders()).isOne();
+    }
+
     // Transactions and losses
 
     @ParameterizedTest
@@ -526,6 +540,25 @@ class WaysToLockTests {
             }
         });
 
+        shop.assertReported(LockProblem.INSIDE_SNAPSHOT);
+    }
+
+    @Test
+    void lockThatReturnsFromAnotherThreadIntoASnapshotIsRejected() {
+        LockHandle handedOff = locks.acquire(stock.request());
+
+        shop.inSnapshot(() -> {
+            CompletableFuture.runAsync(handedOff::close, task -> new Thread(task, "worker").start())
+                    .join();
+
+            assertRejectedInSnapshot();
+            assertRejectedInSnapshot();
+        });
+    }
+
+    private void assertRejectedInSnapshot() {
+        assertThatThrownBy(() -> Way.RUN.hold(stock, this::order))
+                .hasMessageContaining(LockProblem.INSIDE_SNAPSHOT.tag());
         shop.assertReported(LockProblem.INSIDE_SNAPSHOT);
     }
 

@@ -1,6 +1,7 @@
 package io.distlock.lock.interceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
+import io.distlock.lock.LockKey;
 import io.distlock.lock.LockLostException;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockMode;
@@ -22,8 +24,10 @@ import io.distlock.lock.concurrent.ThreadLocks;
 import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.lock.semaphore.DistributedSemaphore;
 import io.distlock.lock.shedlock.DistlockLockProvider;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -235,16 +239,178 @@ class HandlesInTransactionsTests {
     }
 
     @Test
-    void lostHandlePreventsOnlyWritingTransactionsThatBeginWhileItIsBound() {
-        try (LockHandle handle = locks.acquire(STOCK)) {
+    void lostHandlePreventsTheWritingTransactionsOfItsThreadUntilItIsClosed() {
+        try (LockHandle handle = locks.tryAcquire(STOCK).orElseThrow()) {
+            commit(() -> {
+                assertThat(LockHandle.current()).isEmpty();
+                assertThat(locks.tryAcquire(STOCK)).isEmpty();
+            });
+            assertThatThrownBy(() -> commit(() -> lose(handle))).isInstanceOf(LockLostException.class);
+            assertThatThrownBy(() -> commit(() -> {})).isInstanceOf(LockLostException.class);
+
+            elsewhere(() -> commit(() -> {}));
+            transaction.setReadOnly(true);
+            commit(() -> {});
+            transaction.setReadOnly(false);
+        }
+
+        commit(() -> {});
+    }
+
+    @Test
+    void handleOutlastingItsTransactionCoversTheNext() {
+        try (LockHandle handle = Objects.requireNonNull(transaction.execute(status -> locks.acquire(STOCK)))) {
+            lose(handle);
+
+            assertThatThrownBy(() -> commit(() -> {})).isInstanceOf(LockLostException.class);
+        }
+    }
+
+    @Test
+    void lossOfOneOfSeveralKeysPreventsALaterTransaction() {
+        try (LockHandle handle = locks.acquire(LockRequest.keys("account", 1, 2))) {
+            lose(handle.of(handle.keys().get(1)));
+
+            assertThatThrownBy(() -> commit(() -> {})).isInstanceOf(LockLostException.class);
+        }
+        commit(() -> {});
+    }
+
+    @Test
+    void handlesThatOptOutCoverLaterTransactionsOnlyWhileBound() {
+        for (LockRequest request :
+                List.of(optOut(STOCK), STOCK.withMaxHoldTime(Duration.ofHours(1)), STOCK.withMode(LockMode.READ))) {
+            try (LockHandle handle = locks.acquire(request)) {
+                commit(handle::close);
+                assertThat(isLocked(STOCK)).as("%s", request).isFalse();
+            }
+        }
+        try (LockHandle handle = locks.acquire(optOut(STOCK))) {
             lose(handle);
             commit(() -> {});
 
             try (LockContext.Scope scope = handle.bind()) {
                 assertThatThrownBy(() -> commit(() -> {})).isInstanceOf(LockLostException.class);
-                transaction.setReadOnly(true);
-                commit(() -> {});
             }
+        }
+    }
+
+    @Test
+    void permitsJobsAndAsynchronousHandlesCoverNoLaterTransaction() {
+        var semaphore = DistributedSemaphore.create(locks, LockRequest.of("import"), 1);
+        var job = new LockConfiguration(Instant.now(), "backup", Duration.ofHours(1), Duration.ZERO);
+        var permit = semaphore.acquire();
+        var run = DistlockLockProvider.create(locks).lock(job).orElseThrow();
+        LockHandle handle = locks.acquireAsync(PRICE).toCompletableFuture().join();
+
+        commit(() -> {
+            permit.close();
+            run.unlock();
+            handle.close();
+
+            assertThat(isLocked(PRICE) || isLocked(LockRequest.of("shedlock", "backup")))
+                    .isFalse();
+            elsewhere(() -> semaphore.tryAcquire().orElseThrow().close());
+        });
+    }
+
+    @Test
+    void handleThatIsNeverClosedIsForgottenOneLeaseAfterItsLoss() {
+        WeakReference<LockHandle> handle =
+                new WeakReference<>(locks.acquire(STOCK.withLeaseTime(Duration.ofMillis(300))));
+        lose(Objects.requireNonNull(handle.get()));
+
+        await().atMost(TestTimeout.LIMIT).pollInSameThread().untilAsserted(() -> assertThatCode(() -> commit(() -> {}))
+                .doesNotThrowAnyException());
+
+        await().atMost(TestTimeout.LIMIT).until(() -> {
+            System.gc();
+            return handle.get() == null;
+        });
+    }
+
+    @Test
+    void newAcquisitionReplacesALostHandleThatWasNotClosed() {
+        lose(locks.acquire(STOCK));
+        try (LockHandle next = locks.acquire(STOCK)) {
+            commit(() -> {});
+        }
+
+        lose(locks.acquire(STOCK));
+        locks.run(STOCK, () -> commit(() -> {}));
+    }
+
+    @Test
+    void handleThatAnotherThreadClosesOrBindsNoLongerCoversItsThread() {
+        LockHandle closed = locks.acquire(STOCK);
+        LockHandle bound = locks.acquire(LockRequest.keys("account", 1, 2));
+        lose(closed);
+        lose(bound.of(bound.key()));
+
+        elsewhere(closed::close);
+        elsewhere(() -> bound.bind().close());
+
+        commit(() -> {});
+        bound.close();
+    }
+
+    @Test
+    void bindingOnItsOwnThreadDoesNotEndTheCover() {
+        try (LockHandle handle = locks.acquire(STOCK)) {
+            handle.bind().close();
+            lose(handle);
+
+            assertThatThrownBy(() -> commit(() -> {})).isInstanceOf(LockLostException.class);
+        }
+    }
+
+    @Test
+    void closeOnAnotherThreadNeverFailsATransactionThatIsBeginning() {
+        for (int i = 0; i < 300; i++) {
+            LockHandle handle = locks.acquire(STOCK);
+            CompletableFuture<Void> worker = CompletableFuture.runAsync(handle::close);
+
+            commit(() -> {});
+
+            worker.join();
+        }
+    }
+
+    @Test
+    void transactionGetsTheLockThatItsThreadHasHandedOffOnceThatIsClosed() {
+        Thread dispatcher = Thread.currentThread();
+        LockHandle handedOff = locks.acquire(STOCK);
+
+        commit(() -> {
+            assertThat(locks.tryAcquire(STOCK.withWaitTime(Duration.ofMillis(20))))
+                    .isEmpty();
+            CompletableFuture<Void> worker = CompletableFuture.runAsync(() -> {
+                await().atMost(TestTimeout.LIMIT).until(() -> dispatcher.getState() == Thread.State.TIMED_WAITING);
+                handedOff.close();
+            });
+
+            locks.run(STOCK.withWaitTime(TestTimeout.LIMIT), worker::join);
+        });
+    }
+
+    @Test
+    void transactionKeepsTheLatestOfThousandsOfHandlesAndChecksAll() {
+        var annotatedLocks = context.getBean(DistributedLockAdvisor.class).annotatedLocks();
+        List<LockHandle> handles = new ArrayList<>();
+        for (int i = 0; i < 2_000; i++) {
+            handles.add(locks.acquire(LockRequest.of("partition", i)));
+        }
+        try {
+            commit(() -> assertThat(annotatedLocks.onThread())
+                    .map(lock -> lock.handle().key())
+                    .hasSize(32)
+                    .contains(LockKey.of("partition", 1_999)));
+
+            assertThatThrownBy(() -> commit(() -> lose(handles.get(0)))).isInstanceOf(LockLostException.class);
+            handles.get(0).close();
+            commit(() -> {});
+        } finally {
+            handles.forEach(LockHandle::close);
         }
     }
 
@@ -281,6 +447,11 @@ class HandlesInTransactionsTests {
         }));
 
         assertThat(waiter).succeedsWithin(TestTimeout.LIMIT);
+    }
+
+    private static void elsewhere(Runnable work) {
+        CompletableFuture.runAsync(work, task -> new Thread(task, "worker").start())
+                .join();
     }
 
     private static LockRequest optOut(LockRequest request) {

@@ -2,12 +2,15 @@ package io.distlock.together;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockHandle;
+import io.distlock.lock.LockLostException;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.ReleaseTime;
+import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Completion;
 import io.distlock.txn.DistributedTransaction;
@@ -124,6 +127,43 @@ class LockAroundTransactionTests {
             stock.commitGate.countDown();
             Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> isFree(locks));
         });
+    }
+
+    @Test
+    void handleAroundWaitsForTheTransactionFurtherIn() {
+        runner.run(context -> {
+            SeeingParticipant stock = context.getBean(SeeingParticipant.class);
+            LockManager locks = context.getBean(LockManager.class);
+            stock.commitGate = new CountDownLatch(1);
+
+            try (LockHandle handle = locks.acquire(STOCK)) {
+                context.getBean(Orders.class).workAsync();
+            }
+
+            assertThat(isFree(locks)).isFalse();
+            stock.commitGate.countDown();
+            Awaitility.await().atMost(Duration.ofSeconds(30)).pollInSameThread().until(() -> isFree(locks));
+        });
+    }
+
+    @Test
+    void lostHandleAroundRollsTheTransactionBack() {
+        MemoryLockStore store = MemoryLockStore.create();
+        runner.withBean("store", MemoryLockStore.class, () -> store)
+                .withPropertyValues("distlock.store=store")
+                .run(context -> {
+                    SeeingParticipant stock = context.getBean(SeeingParticipant.class);
+
+                    try (LockHandle handle = context.getBean(LockManager.class).acquire(STOCK)) {
+                        store.forceRelease(handle.key(), handle.fencingToken());
+                        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !handle.isValid());
+
+                        assertThatThrownBy(context.getBean(Orders.class)::workAsync)
+                                .isInstanceOf(LockLostException.class);
+                    }
+
+                    assertThat(stock.calls).doesNotContain("commit");
+                });
     }
 
     private static boolean isFree(LockManager locks) {

@@ -2,6 +2,7 @@ package io.distlock.lock.engine;
 
 import io.distlock.concurrent.Retainable;
 import io.distlock.concurrent.Waits;
+import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.LockStoreException;
@@ -58,6 +59,12 @@ abstract class AbstractLockHandle implements LockHandle, Retainable {
             // the caller cannot do anything about it, and an exception would hide the result of the work
             logger.debug("Release of {} was not confirmed; it continues in the background", title(), e);
         }
+    }
+
+    @Override
+    public final LockContext.Scope bind() {
+        Acquisition.of(this).forEach(Acquisition::bound);
+        return LockHandle.super.bind();
     }
 
     @Override

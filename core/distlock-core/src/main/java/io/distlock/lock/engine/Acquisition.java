@@ -19,6 +19,12 @@ public final class Acquisition {
     private final Set<Object> advisoryLocks = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean hadAdvisoryLock = new AtomicBoolean();
     private final AtomicReference<@Nullable Runnable> beforeRelease = new AtomicReference<>();
+    private final AtomicReference<@Nullable Runnable> onLeave = new AtomicReference<>();
+
+    /** The thread that has called {@link #onLeave}. */
+    private volatile @Nullable Thread thread;
+
+    private volatile boolean isClosedElsewhere;
 
     Acquisition(AbstractLockHandle handle, LockRequest request) {
         this.handle = handle;
@@ -72,8 +78,47 @@ public final class Acquisition {
                 });
     }
 
+    /** Sets the action that runs once when it leaves the calling thread, because its handle is released, or bound to another thread. */
+    public void onLeave(Runnable action) {
+        thread = Thread.currentThread();
+        onLeave.set(action);
+    }
+
+    /** Whether another thread than that of {@link #onLeave} has released it, and no reentry has taken it back since. */
+    public boolean isClosedElsewhere() {
+        return isClosedElsewhere;
+    }
+
+    public void takenBack() {
+        isClosedElsewhere = false;
+    }
+
+    /** Whether at least one lease has passed since it was lost. */
+    public boolean isLostForALease() {
+        return handle instanceof HeldLock held && held.isLostForALease();
+    }
+
+    void bound() {
+        if (isElsewhere()) {
+            runOnce(onLeave);
+        }
+    }
+
     void releasing() {
-        Runnable action = beforeRelease.getAndSet(null);
+        if (isElsewhere() && !isClosed()) {
+            isClosedElsewhere = true;
+        }
+        runOnce(onLeave);
+        runOnce(beforeRelease);
+    }
+
+    private boolean isElsewhere() {
+        Thread own = thread;
+        return own != null && !own.equals(Thread.currentThread());
+    }
+
+    private static void runOnce(AtomicReference<@Nullable Runnable> pending) {
+        Runnable action = pending.getAndSet(null);
         if (action != null) {
             action.run();
         }

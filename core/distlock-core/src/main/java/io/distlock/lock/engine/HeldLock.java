@@ -36,6 +36,7 @@ final class HeldLock extends AbstractLockHandle {
     private volatile Status status = Status.HELD;
     private volatile boolean skipsMinHold;
     private volatile Loss loss = UNKNOWN_LOSS; // set before the status says that there is one
+    private volatile long lostNanos; // likewise
 
     HeldLock(EngineServices services, RemoteGrant grant, Waiter waiter, long token) {
         super(services);
@@ -142,8 +143,13 @@ final class HeldLock extends AbstractLockHandle {
 
     void lost(Loss how) {
         loss = how;
+        lostNanos = services().now();
         status = Status.LOST;
         services().losses().incrementAndGet();
+    }
+
+    boolean isLostForALease() {
+        return isLost() && services().now() - lostNanos >= grant.lease().toNanos();
     }
 
     Status status() {

@@ -31,6 +31,7 @@ public final class AnnotatedLocks {
     private final Map<LockHandle, AnnotatedLock> byHandle = new ConcurrentHashMap<>();
     private final OpenTransactions transactions = new OpenTransactions();
     private final KeptHandles kept = new KeptHandles(this);
+    private final OpenHandles open = new OpenHandles(kept);
     private final ReleaseCheck releases;
 
     @SuppressWarnings("ThreadLocalUsage") // each application has its own
@@ -97,6 +98,10 @@ public final class AnnotatedLocks {
 
     public KeptHandles kept() {
         return kept;
+    }
+
+    public OpenHandles open() {
+        return open;
     }
 
     public void remove(AnnotatedLock lock) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeptHandles {
 
     private static final LockContext.Scope NOTHING = () -> {};
+    private static final Duration POLL = Duration.ofMillis(5);
 
     /** @param takenAt when the application last acquired it, in nanoseconds */
     private record Kept(Acquisition acquisition, AnnotatedLock lock, AtomicLong takenAt) {
@@ -33,6 +34,14 @@ public final class KeptHandles {
         /** After the application's release, the transaction is the holder. */
         boolean isHeldByTransaction() {
             return lock.extendsOuter() && acquisition.isClosed();
+        }
+
+        /** Whether the handle is open without being bound here, so that only another thread can be about to close it. */
+        boolean awaitsClose() {
+            return lock.extendsOuter()
+                    && !acquisition.isClosed()
+                    && lock.handle().isValid()
+                    && LockContext.current().handles(acquisition.key()).isEmpty();
         }
 
         /** A minimum hold time also delays or refuses this transaction's next acquisition. */
@@ -78,6 +87,10 @@ public final class KeptHandles {
         if (lasts) {
             HoldLimit.extend(own);
         }
+        if (AnnotatedLock.isReleased(own)) { // by another thread, just now
+            own.close();
+            return;
+        }
         var operation = ActionInvocation.operation(
                 acquisitions.get(0).request(),
                 "",
@@ -96,6 +109,34 @@ public final class KeptHandles {
         };
         transaction.register(lock, leave, lock::releaseAfterCompletions);
         ofThread.set(kept);
+    }
+
+    /**
+     * Waits until the requested locks that this thread's transactions keep are closed, as by a thread to which they were handed off. The
+     * request can then reenter them. In the queue, it would wait for its own transaction.
+     *
+     * @return the request with the wait time that is left
+     */
+    public LockRequest awaitClose(LockRequest request) {
+        Map<LockKey, Kept> kept = ofThread.get();
+        if (kept == null) {
+            return request;
+        }
+        Duration waitTime = request.waitTime().orElseThrow();
+        Duration left = waitTime;
+        long start = System.nanoTime();
+        for (LockKey key : request.keys()) {
+            Kept one = kept.get(key);
+            while (one != null
+                    && one.awaitsClose()
+                    && !left.isZero()
+                    && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(POLL.toNanos());
+                left = LockRequest.isUnlimited(waitTime) ? waitTime : waitTime.minusNanos(System.nanoTime() - start);
+                left = left.isNegative() ? Duration.ZERO : left;
+            }
+        }
+        return request.withWaitTime(left);
     }
 
     /** Lets a request reenter the locks that only this thread's transactions still hold, until the scope is closed. */

@@ -16,6 +16,7 @@ import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.jdbc.Sql;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockContext;
+import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockNotAcquiredException;
@@ -144,6 +145,51 @@ class LocksInDatabaseIT {
 
         second.locked(STOCK, second::sell);
         assertThat(first.sales()).isOne();
+    }
+
+    @Test
+    void unboundHandleBlocksASecondHolderButNotTheTransactionsOfItsOwnWork() {
+        try (LockHandle handle = first.locks.acquire(STOCK)) {
+            first.commit(() -> {
+                assertThat(isBlocked(second, STOCK)).isTrue();
+
+                first.commit(first::sell);
+                elsewhere(() -> first.commit(first::sell));
+                elsewhere(() -> {
+                    try (LockContext.Scope scope = handle.bind()) {
+                        first.commit(first::sell);
+                    }
+                });
+            });
+
+            first.commit(() -> assertThat(isBlocked(second, STOCK)).isFalse());
+        }
+
+        assertThat(first.sales()).isEqualTo(3);
+    }
+
+    @Test
+    void newTransactionGetsTheLockThatItsThreadHadHandedOff() {
+        LockHandle handedOff = first.locks.acquire(STOCK);
+
+        first.commit(() -> {
+            elsewhere(handedOff::close);
+            first.locked(STOCK.withRelease(ReleaseTime.AFTER_METHOD), first::sell);
+        });
+
+        assertThat(first.sales()).isOne();
+    }
+
+    @Test
+    void openHandlesLeaveAdvisoryLocksToOtherLocks() {
+        for (int i = 0; i < 100; i++) {
+            resources.push(first.locks.acquire(LockRequest.of("partition", i)));
+        }
+
+        first.locked(STOCK, () -> {
+            assertThat(isBlocked(second, STOCK)).isTrue();
+            assertThat(isBlocked(second, LockRequest.of("partition", 99))).isTrue();
+        });
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.distlock.lock.LockManager;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
 import io.distlock.lock.autoconfigure.advice.DistlockTransactionAutoConfiguration;
+import io.distlock.lock.autoconfigure.handle.DistlockHandleAutoConfiguration;
 import io.distlock.lock.interceptor.LockManagers;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -18,7 +19,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
 /** Adds locks to a test slice that needs a lock manager, and has none of its own. It is last, because any auto-configuration can define one. */
-@AutoConfiguration(after = {TestLocksAutoConfiguration.class, DistlockTransactionAutoConfiguration.class})
+@AutoConfiguration(after = {TestLocksAutoConfiguration.class, DistlockHandleAutoConfiguration.class})
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(DistlockAutoConfiguration.class)
 @ConditionalOnProperty(name = EnableAutoConfiguration.ENABLED_OVERRIDE_PROPERTY, havingValue = "false")
@@ -27,7 +28,8 @@ import org.springframework.core.env.Environment;
 @ImportAutoConfiguration({
     DistlockAutoConfiguration.class,
     DistlockAdviceAutoConfiguration.class,
-    DistlockTransactionAutoConfiguration.class
+    DistlockTransactionAutoConfiguration.class,
+    DistlockHandleAutoConfiguration.class
 })
 final class SliceLocksAutoConfiguration {
 

@@ -6,6 +6,7 @@ import io.distlock.lock.autoconfigure.DistlockProperties;
 import io.distlock.lock.autoconfigure.LockStoreFactory;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
 import io.distlock.lock.autoconfigure.advice.DistlockTransactionAutoConfiguration;
+import io.distlock.lock.autoconfigure.handle.DistlockHandleAutoConfiguration;
 import io.distlock.lock.test.FaultyLockStore;
 import java.util.Locale;
 import java.util.Map;
@@ -28,7 +29,9 @@ final class SliceLocksPostProcessor implements BeanFactoryPostProcessor {
     private static final Set<String> IMPORTED = Set.of(
             DistlockAutoConfiguration.class.getName(),
             DistlockAdviceAutoConfiguration.class.getName(),
-            DistlockTransactionAutoConfiguration.class.getName());
+            DistlockTransactionAutoConfiguration.class.getName(),
+            DistlockHandleAutoConfiguration.class.getName(),
+            DistlockHandleAutoConfiguration.class.getName() + "$Requests");
 
     private final Environment environment;
 
