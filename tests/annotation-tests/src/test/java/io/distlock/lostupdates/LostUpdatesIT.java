@@ -64,9 +64,6 @@ class LostUpdatesIT {
         if (!cell.disturbance().isFault()) {
             return Expected.BOTH_SUCCEED;
         }
-        if (cell.form() == Form.HANDLE && cell.placement().isAround()) {
-            return Expected.UPDATE_LOST; // nothing ties an unbound handle to a later transaction
-        }
         return cell.disturbance() == Disturbance.PAUSE && cell.stop() != Stop.IN_COMMIT
                 ? Expected.FIRST_ROLLS_BACK
                 : Expected.SECOND_SUCCEEDS;
