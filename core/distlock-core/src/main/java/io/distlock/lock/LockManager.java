@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface LockManager {
 
-    /** Runs an action without a result under the lock, as {@link #call} does. */
+    /** Runs an action without a result under the lock, as {@link #call} does. Use {@code call} for an action that starts a future. */
     default <E extends Exception> void run(LockRequest request, LockedRunnable<E> action) throws E {
         var unused = call(request, () -> {
             action.run();
@@ -38,8 +38,13 @@ public interface LockManager {
      *
      * <p>Inside a transaction, the auto-configured bean holds the lock until that transaction ends, even if the caller closes an enclosing
      * handle earlier. The commit fails if the lock was lost, and automatic fencing applies. Without a transaction, with {@link
-     * ReleaseTime#AFTER_METHOD}, or on a manager that you create yourself (also through a {@code LockManagers} bean), the lock is released when the action returns. It does not wait
-     * for a future or publisher that the action returns.
+     * ReleaseTime#AFTER_METHOD}, or on a manager that you create yourself (also through a {@code LockManagers} bean), the lock is released
+     * when the action returns.
+     *
+     * <p>If the action returns an unfinished {@link CompletionStage} or {@code Future}, other than a {@code ScheduledFuture}, the lock is also
+     * held until that completes. For a {@code CompletableFuture}, you get another one, which fails with {@link LockLostException} if the lock
+     * was lost meanwhile. A more specific type, such as a driver's own future, is returned as it is: it reports no loss, and cancelling it
+     * releases the lock. A lazy result, such as a {@code Mono}, is rejected, because its work has not started.
      *
      * @throws LockNotAcquiredException if the lock was not acquired, so the action has not run
      * @throws LockLostException if the action has returned, but the lock was lost while it ran

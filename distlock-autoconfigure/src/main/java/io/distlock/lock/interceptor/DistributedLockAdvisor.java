@@ -38,7 +38,7 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor implem
     private static final long serialVersionUID = 1L;
 
     private final transient LockPointcut pointcut = new LockPointcut();
-    private final transient AnnotatedLocks annotatedLocks;
+    private final transient AnnotatedLocks annotatedLocks = new AnnotatedLocks();
     private final transient OptimisticAttempts attempts = new OptimisticAttempts();
     private final transient SingletonSupplier<LockAdviceParts> parts;
     private final transient SingletonSupplier<LockedData> data;
@@ -55,7 +55,6 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor implem
         setOrder(order);
         this.parts = SingletonSupplier.of(parts);
         Supplier<Problems> problems = () -> this.parts.obtain().problems();
-        this.annotatedLocks = new AnnotatedLocks(problems);
         this.modes = new MixedModeCheck(problems);
         this.stores = new MixedStoreCheck(problems);
         this.keys = new KeyTextCheck(problems);
@@ -89,9 +88,7 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor implem
     public <T extends @Nullable Object, E extends Exception> T call(
             LockManager manager, LockOperation operation, LockManager.LockedCallable<T, E> action) throws E {
         try {
-            Object result = advice.obtain().invoke(new ActionInvocation(manager, action), operation);
-            annotatedLocks.actionReturned(operation.template().key(), result);
-            return (T) result;
+            return (T) advice.obtain().invoke(new ActionInvocation(manager, action), operation);
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Exception e) {

@@ -5,6 +5,7 @@ import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockLostException;
 import io.distlock.lock.LockNotAcquiredException;
+import io.distlock.lock.engine.ActionResults;
 import io.distlock.lock.interceptor.call.AfterTransaction;
 import io.distlock.lock.interceptor.call.AnnotatedLock;
 import io.distlock.lock.interceptor.call.ContextSwitch;
@@ -60,6 +61,12 @@ final class StageCall {
         CompletableFuture<LockHandle> done = waiting;
         result.whenComplete((value, failure) -> done.cancel(true));
         call.threads().goOnAfter(waiting, () -> done.whenComplete(this::arrived));
+        return result;
+    }
+
+    /** Runs the method at once, under a lock that the caller has already acquired for it. */
+    CompletableFuture<@Nullable Object> run(LockHandle handle) {
+        arrived(handle, null);
         return result;
     }
 
@@ -171,26 +178,12 @@ final class StageCall {
     /** Passes on the loss of the lock, and a cancellation if that stops the work. */
     private void cancelWithResult(CompletionStage<?> stage) {
         result.whenComplete((value, failure) -> {
-            if (failure instanceof LockLostException || (result.isCancelled() && isStoppable(stage))) {
-                try {
-                    stage.toCompletableFuture().cancel(true);
-                } catch (UnsupportedOperationException e) {
-                    // a stage that cannot be cancelled goes on, and keeps its lock until it ends
-                }
+            if (failure instanceof LockLostException || (result.isCancelled() && ActionResults.isStoppable(stage))) {
+                ActionResults.cancel(stage);
             } else if (result.isCancelled()) {
                 warnUnlessItEnds(stage);
             }
         });
-    }
-
-    /**
-     * Cancelling a plain {@link CompletableFuture} does not stop its task, but hides its end, so the lock would be released while the task
-     * still writes. The same holds for a subclass that its dependent stages inherit, as with the JDK's HTTP client. Other subclasses, such
-     * as Reactor's, stop their work.
-     */
-    private static boolean isStoppable(CompletionStage<?> stage) {
-        return !(stage instanceof CompletableFuture<?> future)
-                || !future.newIncompleteFuture().getClass().equals(future.getClass());
     }
 
     /** A future that only a cancellation would complete keeps the lock forever. */

@@ -44,7 +44,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
-import reactor.core.publisher.Mono;
 
 /**
  * The contract of all {@linkplain Way ways to lock}. A case has the annotation's result, reports a problem, or is in the lock guide's table of
@@ -223,37 +222,6 @@ class WaysToLockTests {
 
         work.complete("done");
         assertThat(result.join()).isEqualTo("done");
-    }
-
-    @Test
-    void resultOfCallThatOutlivesTheLockIsReported() {
-        for (Object result : List.of(new CompletableFuture<String>(), Mono.never())) {
-            assertThat(call(result)).isSameAs(result);
-
-            shop.assertReported(LockProblem.UNFINISHED_RESULT);
-        }
-    }
-
-    @Test
-    void futureThatOutlivesTheTransactionIsReported() {
-        shop.commit(() -> call(new CompletableFuture<String>()));
-
-        shop.assertReported(LockProblem.UNFINISHED_RESULT);
-    }
-
-    @Test
-    void futureThatCompletesUnderTheLockIsNotReported() {
-        CompletableFuture<String> work = new CompletableFuture<>();
-
-        call(CompletableFuture.completedFuture("done"));
-        call(CompletableFuture.completedStage("done"));
-        call(Stream.of("done"));
-        shop.commit(() -> {
-            call(work);
-            work.complete("done");
-        });
-
-        shop.assertReported();
     }
 
     // Modes and stores
@@ -695,10 +663,6 @@ class WaysToLockTests {
 
     private Lock write() {
         return new Lock(locks, stock.request().withMode(LockMode.WRITE), work -> methods.write(id, work));
-    }
-
-    private Object call(Object result) {
-        return locks.call(stock.request(), () -> result);
     }
 
     private void order() {

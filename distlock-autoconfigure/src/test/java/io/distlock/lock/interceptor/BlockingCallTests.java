@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.distlock.diagnostics.Problems;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
@@ -228,7 +227,7 @@ class BlockingCallTests {
     @Test
     void lossAfterTheWorkInterruptsNobody() throws Exception {
         FakeLockHandle[] held = new FakeLockHandle[1];
-        AnnotatedLocks annotatedLocks = new AnnotatedLocks(() -> Problems.withDefaults());
+        AnnotatedLocks annotatedLocks = new AnnotatedLocks();
         FakeLockHandle handle = new FakeLockHandle(locks, io.distlock.lock.LockKey.of("x"), 1, true);
         held[0] = handle;
         WorkInterrupt interrupt = WorkInterrupt.begin(annotatedLocks.add(

@@ -28,7 +28,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -136,14 +135,10 @@ class LocksInCodeTests {
     }
 
     @Test
-    void callPassesOnNullAndDoesNotWaitForAFuture() {
-        CompletableFuture<String> pending = new CompletableFuture<>();
-
+    void callPassesOnNull() {
         Object nothing = locks.call(STOCK, () -> null);
-        Object future = locks.call(STOCK, () -> pending);
 
         assertThat(nothing).isNull();
-        assertThat(future).isSameAs(pending);
         assertThat(isLocked(STOCK)).isFalse();
     }
 

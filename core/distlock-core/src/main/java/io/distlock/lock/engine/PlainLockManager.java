@@ -4,10 +4,13 @@ import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A manager that ignores transactions: {@link #call} acquires a handle, and releases it when the action returns. It suits an engine, its
+ * A manager that ignores transactions: {@link #call} acquires a handle, and releases it when the action's work ends. It suits an engine, its
  * decorators and fakes. A decorator of the auto-configured bean implements {@link LockManager} instead, and delegates {@code call}.
  */
 public interface PlainLockManager extends LockManager {
@@ -20,11 +23,45 @@ public interface PlainLockManager extends LockManager {
     @Override
     default <T extends @Nullable Object, E extends Exception> T call(LockRequest request, LockedCallable<T, E> action)
             throws E {
-        try (LockHandle handle = acquire(request);
-                LockContext.Scope scope = handle.bind()) {
+        LockHandle handle = acquire(request);
+        AtomicBoolean isKept = new AtomicBoolean();
+        try (LockContext.Scope scope = handle.bind()) {
             T result = action.call();
             handle.requireValid();
-            return result;
+            return ActionResults.follow(request.key(), action, result, ActionResults.DEFAULT_PROBLEMS, work -> {
+                isKept.set(true);
+                return releaseAfter(work, handle);
+            });
+        } finally {
+            if (!isKept.get()) {
+                handle.close();
+            }
         }
+    }
+
+    /** Returns the outcome of the work, or the loss of its lock. */
+    private static CompletableFuture<?> releaseAfter(CompletionStage<?> work, LockHandle handle) {
+        HoldLimit.extend(handle); // the work can outlast a call whose lock it has reentered
+        CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
+        work.whenComplete((value, failure) -> {
+            Throwable thrown = failure;
+            try {
+                handle.requireValid();
+            } catch (RuntimeException invalid) {
+                thrown = failure == null ? invalid : failure;
+            }
+            handle.releaseAsync();
+            if (thrown == null) {
+                outcome.complete(value);
+            } else {
+                outcome.completeExceptionally(thrown);
+            }
+        });
+        var unused = outcome.whenComplete((value, failure) -> {
+            if (outcome.isCancelled() && ActionResults.isStoppable(work)) {
+                ActionResults.cancel(work);
+            }
+        });
+        return outcome;
     }
 }

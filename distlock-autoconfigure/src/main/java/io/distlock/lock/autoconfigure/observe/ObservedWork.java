@@ -2,8 +2,10 @@ package io.distlock.lock.autoconfigure.observe;
 
 import io.distlock.concurrent.Stages;
 import io.distlock.lock.LockKey;
+import io.distlock.lock.interceptor.call.ActionInvocation;
 import io.distlock.lock.interceptor.call.LockedCall;
 import io.distlock.lock.interceptor.call.WorkObserver;
+import io.distlock.lock.interceptor.operation.ReturnKind;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
@@ -32,8 +34,10 @@ record ObservedWork(ObservationRegistry registry, NameTags names) implements Wor
             throw failure;
         }
         switch (call.operation().returnKind()) {
-            case STAGE -> {
-                if (result instanceof CompletionStage<?> stage) {
+            case STAGE, PLAIN -> {
+                if (result instanceof CompletionStage<?> stage
+                        && (call.operation().returnKind() == ReturnKind.STAGE
+                                || call.invocation() instanceof ActionInvocation)) {
                     stage.whenComplete((value, failure) -> end(observation, failure));
                     return result;
                 }
@@ -43,7 +47,6 @@ record ObservedWork(ObservationRegistry registry, NameTags names) implements Wor
                     return Subscribed.within(observation, publisher);
                 }
             }
-            case PLAIN -> {}
         }
         observation.stop();
         return result;

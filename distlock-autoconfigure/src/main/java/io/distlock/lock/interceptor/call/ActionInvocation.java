@@ -12,6 +12,7 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -24,6 +25,25 @@ public record ActionInvocation(LockManager manager, LockedCallable<?, ?> action)
 
     /** Returns the annotation that a request stands for. It always throws if the lock is busy, because it has no result to skip to. */
     public static LockOperation operation(LockRequest request, String store, OnLost onLost, ReleaseTime release) {
+        return operation(request, store, onLost, release, ReturnKind.PLAIN);
+    }
+
+    /** Presents the unfinished work of a call as a reentrant call of a method that returns it. */
+    public static LockedCall continuing(LockedCall call, CompletionStage<?> work) {
+        LockOperation outer = call.operation();
+        return new LockedCall(
+                new ActionInvocation(call.manager(), () -> work),
+                operation(outer.template(), outer.store(), outer.onLost(), outer.release(), ReturnKind.STAGE),
+                call.manager(),
+                call.request(),
+                call.annotatedLocks(),
+                call.data(),
+                call.threads(),
+                WorkObserver.NONE);
+    }
+
+    private static LockOperation operation(
+            LockRequest request, String store, OnLost onLost, ReleaseTime release, ReturnKind kind) {
         return new LockOperation(
                 CALL,
                 request,
@@ -36,7 +56,7 @@ public record ActionInvocation(LockManager manager, LockedCallable<?, ?> action)
                 onLost,
                 release,
                 true,
-                ReturnKind.PLAIN,
+                kind,
                 Optional.empty());
     }
 

@@ -9,7 +9,6 @@ import io.distlock.lock.engine.HoldLimit;
 import io.distlock.lock.interceptor.operation.LockOperation;
 import io.distlock.lock.interceptor.operation.ReturnKind;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -49,7 +48,6 @@ public final class AnnotatedLock {
     private volatile boolean hasFailed;
     private volatile boolean isRolledBack;
     private volatile boolean abandoned;
-    private volatile @Nullable Future<?> lastResult;
 
     /** Becomes a user of each outer lock that is still held. */
     AnnotatedLock(Call call, LockHandle handle, List<AnnotatedLock> outers, AnnotatedLocks annotatedLocks) {
@@ -91,7 +89,7 @@ public final class AnnotatedLock {
     }
 
     /** A loss is not a release. */
-    static boolean isReleased(LockHandle handle) {
+    public static boolean isReleased(LockHandle handle) {
         try {
             handle.requireValid();
             return false;
@@ -236,10 +234,6 @@ public final class AnnotatedLock {
         hasWritten = true;
     }
 
-    void checkAtRelease(Future<?> result) {
-        lastResult = result;
-    }
-
     public void setPending(Object commit, boolean isPending) {
         HoldLimit.setPending(handle, commit, isPending);
     }
@@ -311,7 +305,6 @@ public final class AnnotatedLock {
             if (!call.operation().holdOnFailure() && (hasFailed || (isRolledBack && (!hasWritten || abandoned)))) {
                 HoldLimit.skipMinimum(handle);
             }
-            annotatedLocks.releases().released(call.operation().name(), lastResult);
             release.accept(handle);
         } catch (RuntimeException e) {
             logger.warn("Lock '%s' could not be released and will expire with its lease".formatted(handle.key()), e);

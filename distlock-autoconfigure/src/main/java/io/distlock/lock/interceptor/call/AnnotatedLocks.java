@@ -1,6 +1,5 @@
 package io.distlock.lock.interceptor.call;
 
-import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
@@ -12,12 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -32,14 +28,9 @@ public final class AnnotatedLocks {
     private final OpenTransactions transactions = new OpenTransactions();
     private final KeptHandles kept = new KeptHandles(this);
     private final OpenHandles open = new OpenHandles(kept);
-    private final ReleaseCheck releases;
 
     @SuppressWarnings("ThreadLocalUsage") // each application has its own
     private final ThreadLocal<@Nullable RetainedLocks> retained = new ThreadLocal<>();
-
-    public AnnotatedLocks(Supplier<Problems> problems) {
-        this.releases = new ReleaseCheck(problems);
-    }
 
     /**
      * To be called in the caller's lock context, and ended with {@link AnnotatedLock#release()} or {@link AnnotatedLock#releaseAsync()}.
@@ -65,21 +56,6 @@ public final class AnnotatedLocks {
             handle.onLost(lost -> logger.warn("Lock '%s' was lost while %s worked".formatted(lost.key(), method)));
         }
         return lock;
-    }
-
-    /** Checks the result of an action. While an outer call or a transaction holds the lock, the caller can still wait for that result. */
-    public void actionReturned(LockKey key, @Nullable Object result) {
-        List<LockHandle> held = LockContext.current().handles(key);
-        if (held.isEmpty()) {
-            releases.released(key.name(), result);
-        } else if (result instanceof Future<?> future) {
-            Optional.ofNullable(byHandle.get(held.get(held.size() - 1)))
-                    .ifPresent(outermost -> outermost.checkAtRelease(future));
-        }
-    }
-
-    ReleaseCheck releases() {
-        return releases;
     }
 
     /** Whether the handle belongs to a blocking call that has not returned. */

@@ -1,12 +1,11 @@
 package io.distlock.lock.interceptor.operation;
 
-import io.distlock.diagnostics.Supertypes;
+import io.distlock.lock.engine.ActionResults;
 import io.distlock.spring.KotlinResults;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -26,14 +25,7 @@ public enum ReturnKind {
     FLOW,
     SUSPEND_FLOW;
 
-    private static final List<Class<?>> LAZY = List.of(Future.class, Callable.class, BaseStream.class);
-    private static final List<String> LAZY_NAMES = List.of(
-            "org.reactivestreams.Publisher",
-            "java.util.concurrent.Flow$Publisher",
-            "org.springframework.web.context.request.async.DeferredResult",
-            "org.springframework.web.context.request.async.WebAsyncTask",
-            "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
-            "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
+    private static final List<Class<?>> LAZY = List.of(Future.class, BaseStream.class);
     private static final Set<String> WRAPPERS = Set.of(
             "org.springframework.http.HttpEntity",
             "reactor.core.publisher.Mono",
@@ -92,10 +84,10 @@ public enum ReturnKind {
     }
 
     /** Whether a result of this type can do its work after it was returned. */
-    public static boolean isLazy(Class<?> type) {
+    private static boolean isLazy(Class<?> type) {
         return CompletionStage.class.isAssignableFrom(type)
                 || LAZY.stream().anyMatch(lazy -> lazy.isAssignableFrom(type))
-                || Supertypes.include(type, LAZY_NAMES::contains)
+                || ActionResults.isLazy(type)
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
     }
 }
