@@ -1,0 +1,188 @@
+package io.distlock.sameness;
+
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.OptimisticLockException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Applies the documented effects of locks to a request that runs without them. There are no others than those of {@link Effect}, so a
+ * request that has none of them runs undisturbed. Confined to one thread.
+ */
+final class Prediction implements Observer {
+
+    enum Effect {
+        /** An earlier entity that locked code reads, gets as an argument, or reaches from those, has what a new session would read. */
+        REFRESH,
+        /** Writing any other earlier entity under the lock fails if its row has changed. */
+        STALE_WRITE,
+        /** A lock that lasts until the commit is refused in a {@code REPEATABLE READ} transaction of MySQL that has used a table. */
+        INSIDE_SNAPSHOT
+    }
+
+    /** The attributes that a bulk update, a native query and a column default make differ from the row. */
+    private static final List<String> DIVERGING = List.of("amount", "score", "tier");
+
+    private static final TransactionSynchronization HAS_USED_TABLE = new TransactionSynchronization() {};
+
+    final Set<Effect> effects = EnumSet.noneOf(Effect.class);
+
+    private final Model model;
+    private final EntityManagerFactory factory;
+    private final JdbcTemplate jdbc;
+    private final boolean hasSnapshots;
+    private final Set<Object> earlier = identitySet();
+    private int heldLocks;
+
+    Prediction(Model model, EntityManagerFactory factory, JdbcTemplate jdbc, boolean hasSnapshots) {
+        this.model = model;
+        this.factory = factory;
+        this.jdbc = jdbc;
+        this.hasSnapshots = hasSnapshots;
+    }
+
+    @Override
+    public void locked(Form form, List<Object> arguments, Runnable call) {
+        boolean isInTransaction = TransactionSynchronizationManager.isActualTransactionActive();
+        boolean isKept = isInTransaction && form.lastsUntilCommit();
+        if (hasSnapshots && isKept && hasUsedTable()) {
+            effects.add(Effect.INSIDE_SNAPSHOT);
+            throw new IllegalStateException(Outcome.INSIDE_SNAPSHOT);
+        }
+        heldLocks++;
+        if (isKept) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    heldLocks--;
+                }
+            });
+        }
+        PersistenceContext session = session();
+        if (session != null) {
+            for (Map.Entry<Object, EntityEntry> each : session.reentrantSafeEntityEntries()) {
+                earlier.add(each.getKey());
+            }
+        }
+        // A refresh inside the transaction could take its snapshot before the application does.
+        if (!(hasSnapshots && isInTransaction)) {
+            read(form.isHandle() ? new ArrayList<>(earlier) : arguments);
+        }
+        try {
+            call.run();
+        } finally {
+            if (!isKept) {
+                heldLocks--;
+            }
+        }
+    }
+
+    @Override
+    public void read(Iterable<?> entities) {
+        if (heldLocks > 0) {
+            Set<Object> reached = identitySet();
+            entities.forEach(entity -> reach(entity, reached));
+            reached.stream().filter(earlier::contains).forEach(this::refresh);
+        }
+    }
+
+    @Override
+    public void writes(Object entity) {
+        EntityEntry entry = entry(entity);
+        if (heldLocks > 0 && earlier.remove(entity) && entry != null) {
+            Map<String, Object> row = row(entity, entry);
+            if (!row.isEmpty() && !Objects.equals(row.get("amount"), entry.getLoadedValue("amount"))) {
+                effects.add(Effect.STALE_WRITE);
+                throw new OptimisticLockException();
+            }
+        }
+    }
+
+    @Override
+    public void usesTable() {
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(HAS_USED_TABLE);
+        }
+    }
+
+    private static boolean hasUsedTable() {
+        return TransactionSynchronizationManager.getSynchronizations().contains(HAS_USED_TABLE);
+    }
+
+    private static void reach(@Nullable Object reference, Set<Object> reached) {
+        if (reference == null || !Hibernate.isInitialized(reference)) {
+            return;
+        }
+        Object entity = Hibernate.unproxy(reference);
+        if (reached.add(entity)) {
+            reach(Fields.find(entity, "owner"), reached);
+            Object lines = Fields.find(entity, "lines");
+            if (lines != null && Hibernate.isInitialized(lines)) {
+                Fields.elements(lines).forEach(line -> reach(line, reached));
+            }
+        }
+    }
+
+    /** A pending change stays. If the row has changed in the same attribute, so does the entity's conflict with it. */
+    private void refresh(Object entity) {
+        EntityEntry entry = entry(entity);
+        earlier.remove(entity);
+        if (entry == null || entry.getStatus().isDeletedOrGone()) {
+            return;
+        }
+        Map<String, Object> row = row(entity, entry);
+        for (String name : DIVERGING) {
+            if (!row.containsKey(name) || Objects.equals(row.get(name), entry.getLoadedValue(name))) {
+                continue;
+            }
+            if (Objects.equals(Fields.find(entity, name), entry.getLoadedValue(name))) {
+                effects.add(Effect.REFRESH);
+                Fields.set(entity, name, row.get(name));
+                int index = List.of(entry.getPersister().getPropertyNames()).indexOf(name);
+                entry.getLoadedState()[index] = row.get(name);
+            } else {
+                earlier.add(entity);
+            }
+        }
+    }
+
+    private Map<String, Object> row(Object entity, EntityEntry entry) {
+        if (!Fields.has(entity, "amount")) {
+            return Map.of();
+        }
+        String query = "SELECT * FROM %s WHERE id = ?".formatted(Fields.has(entity, "lines") ? "orders#" : "line#");
+        return jdbc.queryForList(model.named(query), entry.getId()).stream()
+                .findFirst()
+                .orElse(Map.of());
+    }
+
+    private @Nullable EntityEntry entry(Object entity) {
+        PersistenceContext session = session();
+        return session == null ? null : session.getEntry(entity);
+    }
+
+    private @Nullable PersistenceContext session() {
+        return TransactionSynchronizationManager.getResource(factory) instanceof EntityManagerHolder holder
+                ? holder.getEntityManager().unwrap(SessionImplementor.class).getPersistenceContextInternal()
+                : null;
+    }
+
+    private static Set<Object> identitySet() {
+        return Collections.newSetFromMap(new IdentityHashMap<>());
+    }
+}
