@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.RedisNode;
 import io.distlock.devservers.RedisOptions;
+import io.distlock.sameness.Node.Argument;
+import io.distlock.sameness.Node.Locked;
+import io.distlock.sameness.Node.Step;
+import io.distlock.sameness.Node.Transaction;
+import io.distlock.sameness.Prediction.Effect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -33,6 +39,7 @@ import org.springframework.boot.convert.DurationStyle;
  * {@code -Dsameness.isolation=READ_COMMITTED} replaces the database's default.
  */
 @Tag("smoke")
+@Tag("database")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SamenessIT {
 
@@ -54,25 +61,29 @@ class SamenessIT {
     void aLockChangesOnlyWhatIsDocumented(@TempDir Path folder) throws IOException {
         String seeds = System.getProperty("sameness.seeds");
         String duration = System.getProperty("sameness.duration");
-        long first = Long.getLong("sameness.first-seed", 0);
+        Long first = Long.getLong("sameness.first-seed");
 
         if (seeds != null) {
             check(Stream.of(seeds.split(",")).map(Long::valueOf).toList(), false, () -> true, folder);
-        } else if (duration != null) {
-            Duration length = DurationStyle.detectAndParse(duration);
+        } else if (duration != null || first != null) {
+            Duration length = DurationStyle.detectAndParse(Objects.requireNonNullElse(duration, "1m"));
             long end = System.nanoTime() + length.toNanos();
             BooleanSupplier hasTime = () -> counts.isEmpty() || System.nanoTime() - end < 0;
-            for (long next = first; hasTime.getAsBoolean(); next += SEEDS_PER_APPLICATION) {
+            for (long next = Objects.requireNonNullElse(first, 0L); hasTime.getAsBoolean(); next += SEEDS_PER_APPLICATION) {
                 check(seedsFrom(next), false, hasTime, folder);
             }
         } else {
-            check(seedsFrom(first), true, () -> true, folder);
+            check(seedsFrom(0), true, () -> true, folder);
         }
 
         System.out.println("Sameness: " + counts);
         assertThat(differences.size())
                 .withFailMessage(() -> String.join("\n", differences))
                 .isZero();
+        if (seeds == null && duration == null && first == null) {
+            assertThat(counts).containsKeys(Effect.REFRESH.name(), Effect.STALE_WRITE.name());
+            assertThat(counts.get("ending with success")).isGreaterThan(counts.get("flows") / 2);
+        }
     }
 
     private static List<Long> seedsFrom(long first) {
@@ -83,6 +94,7 @@ class SamenessIT {
         List<Model> models =
                 seeds.stream().map(seed -> Flow.of(seed).model()).distinct().toList();
         try (Shop shop = new Shop(models, Files.createTempDirectory(folder, "models"), database, redis)) {
+            assertThatHarmIsFound(shop, models.get(0));
             seeds.stream().takeWhile(seed -> hasTime.getAsBoolean()).forEach(seed -> check(shop, seed, isSample));
         }
     }
@@ -91,6 +103,7 @@ class SamenessIT {
         counts.merge("seeds", 1, Integer::sum);
         for (Flow flow : withLocks(seed, isSample)) {
             Comparison comparison = Comparison.of(shop, flow);
+            counts.merge("flows", 1, Integer::sum);
             counts.merge("ending with " + comparison.expected().ending(), 1, Integer::sum);
             comparison.effects().forEach(effect -> counts.merge(effect.name(), 1, Integer::sum));
             if (comparison.differs()) {
@@ -100,6 +113,24 @@ class SamenessIT {
                 return;
             }
         }
+    }
+
+    /** The negative control is a lock that clears the session, and so loses a pending change. */
+    private static void assertThatHarmIsFound(Shop shop, Model model) {
+        Node change = new Step(Action.RAISE_AMOUNT, Flow.ORDINARY);
+        Node lock = new Locked(Form.READ_HANDLE, Argument.NOTHING, Flow.ORDINARY, List.of());
+        Flow flow = new Flow(model, false, List.of(new Transaction(List.of(change, lock))));
+        Observer clearing = new Observer() {
+            @Override
+            public void locked(Form form, List<Object> arguments, Runnable call) {
+                shop.entities().clear();
+            }
+        };
+
+        Outcome expected = shop.runWithoutLocks(flow, shop.prediction(flow));
+
+        assertThat(expected.failure()).isNull();
+        assertThat(expected.matches(shop.runWithoutLocks(flow, clearing))).isFalse();
     }
 
     /** The sample has one form at each position. */
