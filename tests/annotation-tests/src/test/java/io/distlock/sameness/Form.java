@@ -17,6 +17,11 @@ enum Form {
         return name().endsWith("HANDLE");
     }
 
+    /** Whether a writing transaction that begins under the lock takes the database's advisory lock. */
+    boolean coversLaterTransactions() {
+        return this != READ_ANNOTATION && this != READ_HANDLE && this != AFTER_METHOD_HANDLE;
+    }
+
     /** Whether a transaction in which the lock is acquired keeps it. */
     boolean lastsUntilCommit() {
         return switch (this) {

@@ -18,5 +18,7 @@ interface Observer {
     /** Hibernate is about to update or delete the entity's row. */
     default void writes(Object entity) {}
 
+    default void transactionBegun() {}
+
     default void usesTable() {}
 }

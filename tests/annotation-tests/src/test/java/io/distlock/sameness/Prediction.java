@@ -2,14 +2,17 @@ package io.distlock.sameness;
 
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.OptimisticLockException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
@@ -35,6 +38,21 @@ final class Prediction implements Observer {
         INSIDE_SNAPSHOT
     }
 
+    private static final class Held {
+
+        final List<Object> arguments;
+        final List<Object> earlier;
+        final Set<Object> unchecked = identitySet();
+        boolean awaitsAdvisoryLock;
+
+        Held(Form form, List<Object> arguments, List<Object> earlier, boolean isInTransaction) {
+            this.arguments = arguments;
+            this.earlier = earlier;
+            this.unchecked.addAll(earlier);
+            this.awaitsAdvisoryLock = !isInTransaction && form.coversLaterTransactions();
+        }
+    }
+
     /** The attributes that a bulk update, a native query and a column default make differ from the row. */
     private static final List<String> DIVERGING = List.of("amount", "score", "tier");
 
@@ -46,8 +64,9 @@ final class Prediction implements Observer {
     private final EntityManagerFactory factory;
     private final JdbcTemplate jdbc;
     private final boolean hasSnapshots;
-    private final Set<Object> earlier = identitySet();
-    private int heldLocks;
+
+    /** The latest comes first. */
+    private final Deque<Held> held = new ArrayDeque<>();
 
     Prediction(Model model, EntityManagerFactory factory, JdbcTemplate jdbc, boolean hasSnapshots) {
         this.model = model;
@@ -64,52 +83,57 @@ final class Prediction implements Observer {
             effects.add(Effect.INSIDE_SNAPSHOT);
             throw new IllegalStateException(Outcome.INSIDE_SNAPSHOT);
         }
-        heldLocks++;
+        Held lock = new Held(form, arguments, entities(), isInTransaction);
+        held.push(lock);
         if (isKept) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCompletion(int status) {
-                    heldLocks--;
+                    held.remove(lock);
                 }
             });
         }
-        PersistenceContext session = session();
-        if (session != null) {
-            for (Map.Entry<Object, EntityEntry> each : session.reentrantSafeEntityEntries()) {
-                earlier.add(each.getKey());
-            }
-        }
-        // A refresh inside the transaction could take its snapshot before the application does.
-        if (!(hasSnapshots && isInTransaction)) {
-            read(form.isHandle() ? new ArrayList<>(earlier) : arguments);
-        }
+        refreshArguments(form.isHandle() ? lock.earlier : arguments);
         try {
             call.run();
         } finally {
             if (!isKept) {
-                heldLocks--;
+                held.remove(lock);
             }
         }
     }
 
+    /** Until the database's advisory lock is taken, a former holder can commit, so what was refreshed before counts as earlier again. */
+    @Override
+    public void transactionBegun() {
+        List<Object> arguments = new ArrayList<>();
+        for (Held lock : held) {
+            if (lock.awaitsAdvisoryLock) {
+                lock.awaitsAdvisoryLock = false;
+                lock.unchecked.addAll(lock.earlier);
+                arguments.addAll(lock.arguments);
+            }
+        }
+        refreshArguments(arguments);
+    }
+
     @Override
     public void read(Iterable<?> entities) {
-        if (heldLocks > 0) {
-            Set<Object> reached = identitySet();
-            entities.forEach(entity -> reach(entity, reached));
-            reached.stream().filter(earlier::contains).forEach(this::refresh);
-        }
+        Set<Object> reached = identitySet();
+        entities.forEach(entity -> reach(entity, reached));
+        reached.stream().filter(this::isUnchecked).forEach(this::refresh);
     }
 
     @Override
     public void writes(Object entity) {
         EntityEntry entry = entry(entity);
-        if (heldLocks > 0 && earlier.remove(entity) && entry != null) {
+        if (entry != null && isUnchecked(entity)) {
             Map<String, Object> row = row(entity, entry);
             if (!row.isEmpty() && !Objects.equals(row.get("amount"), entry.getLoadedValue("amount"))) {
                 effects.add(Effect.STALE_WRITE);
                 throw new OptimisticLockException();
             }
+            checked(entity);
         }
     }
 
@@ -122,6 +146,21 @@ final class Prediction implements Observer {
 
     private static boolean hasUsedTable() {
         return TransactionSynchronizationManager.getSynchronizations().contains(HAS_USED_TABLE);
+    }
+
+    /** A refresh inside the transaction could take its snapshot before the application does. */
+    private void refreshArguments(List<Object> arguments) {
+        if (!hasSnapshots || !TransactionSynchronizationManager.isActualTransactionActive()) {
+            read(arguments);
+        }
+    }
+
+    private boolean isUnchecked(Object entity) {
+        return !held.isEmpty() && held.getFirst().unchecked.contains(entity);
+    }
+
+    private void checked(Object entity) {
+        held.forEach(lock -> lock.unchecked.remove(entity));
     }
 
     private static void reach(@Nullable Object reference, Set<Object> reached) {
@@ -141,11 +180,11 @@ final class Prediction implements Observer {
     /** A pending change stays. If the row has changed in the same attribute, so does the entity's conflict with it. */
     private void refresh(Object entity) {
         EntityEntry entry = entry(entity);
-        earlier.remove(entity);
         if (entry == null || entry.getStatus().isDeletedOrGone()) {
             return;
         }
         Map<String, Object> row = row(entity, entry);
+        boolean hasConflict = false;
         for (String name : DIVERGING) {
             if (!row.containsKey(name) || Objects.equals(row.get(name), entry.getLoadedValue(name))) {
                 continue;
@@ -156,8 +195,11 @@ final class Prediction implements Observer {
                 int index = List.of(entry.getPersister().getPropertyNames()).indexOf(name);
                 entry.getLoadedState()[index] = row.get(name);
             } else {
-                earlier.add(entity);
+                hasConflict = true;
             }
+        }
+        if (!hasConflict) {
+            checked(entity);
         }
     }
 
@@ -169,6 +211,13 @@ final class Prediction implements Observer {
         return jdbc.queryForList(model.named(query), entry.getId()).stream()
                 .findFirst()
                 .orElse(Map.of());
+    }
+
+    private List<Object> entities() {
+        PersistenceContext session = session();
+        return session == null
+                ? List.of()
+                : Stream.of(session.reentrantSafeEntityEntries()).map(Map.Entry::getKey).toList();
     }
 
     private @Nullable EntityEntry entry(Object entity) {

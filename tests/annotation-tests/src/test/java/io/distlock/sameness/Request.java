@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -20,19 +19,15 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.BeanUtils;
 import org.springframework.transaction.support.TransactionOperations;
-import org.springframework.util.ClassUtils;
 
 /** Runs the steps of one request, and holds its variables. Confined to one thread. */
 final class Request {
 
-    private static final List<String> SHOWN = List.of(
-            "label", "amount", "score", "state", "views", "flags", "version", "modified", "tier", "hours", "total");
-
     final List<String> shown = new ArrayList<>();
 
     private final Model model;
+    private final Instances instances;
     private final EntityManager entities;
     private final TransactionOperations transactions;
     private final Observer observer;
@@ -44,28 +39,10 @@ final class Request {
     /** @param transactions for the steps that need one, which a repository would begin */
     Request(Model model, EntityManager entities, TransactionOperations transactions, Observer observer) {
         this.model = model;
+        this.instances = new Instances(model);
         this.entities = entities;
         this.transactions = transactions;
         this.observer = observer;
-    }
-
-    static Class<?> type(String name) {
-        return ClassUtils.resolveClassName(Entities.OUTER + "$" + name, null);
-    }
-
-    /** Stores the orders with which each flow starts. */
-    void populate() {
-        Map<Integer, Integer> sizes = Map.of(Flow.ORDINARY, 3, Flow.EMPTY, 0, Flow.SMALL, 1, Flow.LARGE, 40);
-        new TreeMap<>(sizes).forEach((id, size) -> {
-            Object order = newOrder(id);
-            for (int i = 0; i < size; i++) {
-                Object line = newLine(order, i);
-                Fields.set(line, "state", i == 1 ? "cancelled" : "open");
-                addLine(order, line);
-                addTag(order, "tag" + i);
-            }
-            entities.persist(order);
-        });
     }
 
     int steps() {
@@ -105,12 +82,12 @@ final class Request {
             case COMPUTE_SCORE -> selectNatively(id, "score + 400");
             case QUERY_REPORT ->
                 keepOthers(entities.createNativeQuery(
-                        model.named("SELECT 1 AS id, count(*) AS total FROM orders#"), type("Report")));
+                        model.named("SELECT 1 AS id, count(*) AS total FROM orders#"), Instances.type("Report")));
             case RENDER -> render();
             case CREATE -> create(id);
             case BULK_UPDATE -> update("update Order# o set o.amount = o.amount + 1000 where o.id = " + id);
             case BULK_UPDATE_LINES -> update("update Line# l set l.amount = l.amount + 1000 where " + linesOf(id));
-            case WRITE_JOURNAL -> write(() -> entities.persist(newEntity("Journal#", "id", steps)));
+            case WRITE_JOURNAL -> write(() -> entities.persist(instances.newEntity("Journal#", "id", steps)));
             case FLUSH -> write(entities::flush);
             default -> withOrder(id, order -> run(step.action(), id, order));
         }
@@ -118,7 +95,7 @@ final class Request {
 
     private void run(Action action, int id, Object order) {
         switch (action) {
-            case SHOW -> show(describe(order));
+            case SHOW -> show(Instances.describe(order));
             case SHOW_LINES -> showLines(order);
             case SHOW_TAGS -> showTags(order);
             case DELETE -> delete(id, order);
@@ -127,20 +104,20 @@ final class Request {
             case CHANGE_EMBEDDABLE -> Fields.raise(Fields.get(order, "address"), "floor");
             case CHANGE_CONVERTED -> Fields.elements(Fields.get(order, "flags")).add("flag" + steps);
             case CHANGE_ROUNDED -> changeRounded(order);
-            case ADD_LINE -> addLine(order, newLine(order, 50 + steps));
+            case ADD_LINE -> addLine(order, instances.newLine(order, 50 + steps));
             case REMOVE_LINE ->
                 lines(order).stream()
-                        .min(Comparator.comparing(line -> label(open(line))))
-                        .ifPresent(line -> Fields.remove(Fields.get(order, "lines"), label(open(line)), line));
+                        .min(Comparator.comparing(line -> Instances.label(open(line))))
+                        .ifPresent(line -> Fields.remove(Fields.get(order, "lines"), Instances.label(open(line)), line));
             case SHIP_LINES -> lines(order).forEach(line -> Fields.set(open(line), "state", "shipped"));
             case SUM_LINES -> sumLines(order);
             case SAVE_LINE -> saveLine(id, order);
             case ADD_SAVED_LINE -> Stream.ofNullable(savedLines.remove(id)).forEach(line -> addLine(order, line));
-            case ADD_TAG -> addTag(order, "added" + steps);
+            case ADD_TAG -> instances.addTag(order, "added" + steps);
             case REMOVE_TAG ->
                 tags(order).stream()
-                        .min(Comparator.comparing(Request::text))
-                        .ifPresent(tag -> Fields.remove(Fields.get(order, "tags"), text(tag), tag));
+                        .min(Comparator.comparing(Instances::text))
+                        .ifPresent(tag -> Fields.remove(Fields.get(order, "tags"), Instances.text(tag), tag));
             default -> throw new IllegalArgumentException(action.name());
         }
     }
@@ -206,7 +183,7 @@ final class Request {
         String sql = "SELECT %s, %s AS score FROM %s l WHERE %s ORDER BY label"
                 .formatted(otherColumns(table), score, table, selectsLines ? linesOf(id) : "id = " + id);
         if (selectsLines) {
-            keepOthers(entities.createNativeQuery(sql, type(model.named("Line#"))));
+            keepOthers(entities.createNativeQuery(sql, Instances.type(model.named("Line#"))));
         } else {
             ((List<?>) entities.createNativeQuery(sql, orderType()).getResultList()).forEach(this::keep);
         }
@@ -235,7 +212,7 @@ final class Request {
 
     private void create(int id) {
         if (!orders.containsKey(id)) {
-            Object order = newOrder(id);
+            Object order = instances.newOrder(id);
             orders.put(id, order);
             write(() -> entities.persist(order));
         }
@@ -263,7 +240,7 @@ final class Request {
     }
 
     private void saveLine(int id, Object order) {
-        Object line = newLine(order, 50 + steps);
+        Object line = instances.newLine(order, 50 + steps);
         savedLines.put(id, line);
         write(() -> entities.persist(line));
     }
@@ -272,12 +249,7 @@ final class Request {
         if (!model.lines().name().contains("INVERSE_BAG")) {
             lines(order); // only an inverse bag accepts an element without being loaded
         }
-        Fields.add(Fields.get(order, "lines"), label(line), line);
-    }
-
-    private void addTag(Object order, String text) {
-        Object tag = model.tags() == Tags.EMBEDDABLES ? newEntity("Tag", "text", text) : text;
-        Fields.add(Fields.get(order, "tags"), text, tag);
+        Fields.add(Fields.get(order, "lines"), Instances.label(line), line);
     }
 
     /** A restricted fetch leaves nulls in a list with an order column. */
@@ -301,7 +273,7 @@ final class Request {
     private void render() {
         for (Object variable : variables()) {
             Object entity = open(variable);
-            show(describe(entity));
+            show(Instances.describe(entity));
             if (Fields.has(entity, "lines")) {
                 showLines(entity);
                 showTags(entity);
@@ -310,7 +282,7 @@ final class Request {
     }
 
     private void showLines(Object order) {
-        Stream<String> lines = lines(order).stream().map(line -> describe(open(line)));
+        Stream<String> lines = lines(order).stream().map(line -> Instances.describe(open(line)));
         List<String> all = (model.lines().isOrdered() ? lines : lines.sorted()).toList();
         for (int i = 0; i < all.size(); i++) {
             show("lines[" + i + "] " + all.get(i));
@@ -318,55 +290,12 @@ final class Request {
     }
 
     private void showTags(Object order) {
-        Stream<String> tags = tags(order).stream().map(Request::text);
+        Stream<String> tags = tags(order).stream().map(Instances::text);
         show("tags " + (model.tags().isOrdered() ? tags : tags.sorted()).toList());
-    }
-
-    /** Shows a value that the database rounds, pads or reformats in the same way before and after that. */
-    private static String describe(Object entity) {
-        List<String> values = new ArrayList<>();
-        SHOWN.stream()
-                .filter(name -> Fields.has(entity, name))
-                .forEach(name -> values.add(name + "=" + Fields.find(entity, name)));
-        if (Fields.find(entity, "address") != null) {
-            Object address = Fields.get(entity, "address");
-            Object owner = Fields.find(address, "owner");
-            values.add("floor=" + Fields.get(address, "floor"));
-            values.addAll(owner == null || Hibernate.unproxy(owner) == entity ? List.of() : List.of("another parent"));
-        }
-        if (Fields.has(entity, "price")) {
-            values.add(String.format(Locale.ROOT, "price=%.2f", Fields.get(entity, "price")));
-            values.add(("code=" + Fields.get(entity, "code") + Fields.get(entity, "details")).replace(" ", ""));
-        }
-        return String.join(" ", values);
     }
 
     private void show(Object value) {
         shown.add("in step " + steps + ": " + value);
-    }
-
-    private Object newOrder(int id) {
-        Object order = newEntity(model.hasSubclass() && id % 2 == 1 ? "Rush#" : "Order#", "id", id);
-        Fields.set(order, "label", "order" + id);
-        return order;
-    }
-
-    private Object newLine(Object order, int number) {
-        int id = (Integer) Fields.get(order, "id") * 100 + number;
-        Object line = newEntity("Line#", "label", "line" + id);
-        if (model.lineId() == LineId.ASSIGNED) {
-            Fields.set(line, "id", (long) id);
-        }
-        if (model.lines().isInverse()) {
-            Fields.set(line, "owner", order);
-        }
-        return line;
-    }
-
-    private Object newEntity(String name, String field, Object value) {
-        Object entity = BeanUtils.instantiateClass(type(model.named(name)));
-        Fields.set(entity, field, value);
-        return entity;
     }
 
     private void update(String text) {
@@ -382,18 +311,10 @@ final class Request {
     }
 
     private Class<?> orderType() {
-        return type(model.named("Order#"));
+        return Instances.type(model.named("Order#"));
     }
 
     private static String linesOf(int order) {
         return "l.label like 'line" + order + "%'";
-    }
-
-    private static String label(Object line) {
-        return (String) Fields.get(line, "label");
-    }
-
-    private static String text(Object tag) {
-        return tag instanceof String text ? text : (String) Fields.get(tag, "text");
     }
 }

@@ -44,6 +44,9 @@ import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.context.request.ServletWebRequest;
@@ -96,11 +99,12 @@ final class Shop implements AutoCloseable {
         jdbc = context.getBean(JdbcTemplate.class);
         hasSnapshots = !DatabaseServer.isPostgres() && !"READ_COMMITTED".equals(ISOLATION);
         observeWrites();
+        observeTransactions();
         jdbc.execute("DROP TABLE report");
         jdbc.execute("INSERT INTO clerk VALUES (1)");
         for (Model model : models) {
             transactions.executeWithoutResult(
-                    status -> new Request(model, entities, transactions, Observer.NONE).populate());
+                    status -> new Instances(model).populate(entities));
             new Tables(model, jdbc).save();
         }
     }
@@ -138,7 +142,7 @@ final class Shop implements AutoCloseable {
         DateTimeProvider clock =
                 () -> Optional.of(Instant.ofEpochSecond(1_800_000_000L + (running == null ? 0 : running.steps())));
         starting.registerBean("clock", DateTimeProvider.class, () -> clock);
-        AuditorAware<Object> auditor = () -> Optional.of(BeanUtils.instantiateClass(Request.type("Clerk")));
+        AuditorAware<Object> auditor = () -> Optional.of(BeanUtils.instantiateClass(Instances.type("Clerk")));
         starting.registerBean("auditor", AuditorAware.class, () -> auditor);
         StatementInspector inspector = sql -> {
             observer.usesTable();
@@ -172,6 +176,15 @@ final class Shop implements AutoCloseable {
         };
         listeners.getEventListenerGroup(EventType.PRE_UPDATE).appendListener(updates);
         listeners.getEventListenerGroup(EventType.PRE_DELETE).appendListener(deletions);
+    }
+
+    private void observeTransactions() {
+        context.getBean(ConfigurableTransactionManager.class).addListener(new TransactionExecutionListener() {
+            @Override
+            public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+                observer.transactionBegun();
+            }
+        });
     }
 
     private Outcome run(Flow flow, Plain service, Observer observer) {

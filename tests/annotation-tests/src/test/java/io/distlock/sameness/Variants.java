@@ -15,12 +15,13 @@ final class Variants {
 
     private Variants() {}
 
-    /** Returns a flow for each position at which a lock can start, and one with a lock around each statement. */
+    /** Returns a flow for each position at which a lock can start, and flows with a lock around each statement. */
     static List<Flow> withLocks(Flow flow, Form form, SplittableRandom random) {
         List<List<Node>> bodies = withOneLock(flow.body(), false, form, random);
-        bodies.add(flow.body().stream()
-                .<Node>map(node -> lock(form, List.of(node), random))
-                .toList());
+        bodies.add(withAllLocks(flow.body(), form, false, random));
+        if (form != Form.REQUIRES_NEW_ANNOTATION) {
+            bodies.add(withAllLocks(flow.body(), form, true, random));
+        }
         return bodies.stream().map(flow::with).toList();
     }
 
@@ -53,6 +54,17 @@ final class Variants {
             }
         }
         return bodies;
+    }
+
+    private static List<Node> withAllLocks(List<Node> body, Form form, boolean nests, SplittableRandom random) {
+        List<Node> locks = new ArrayList<>();
+        for (Node node : body) {
+            Node inner = nests && node instanceof Block block
+                    ? block.with(withAllLocks(block.body(), form, true, random))
+                    : node;
+            locks.add(lock(form, List.of(inner), random));
+        }
+        return locks;
     }
 
     private static Locked lock(Form form, List<Node> body, SplittableRandom random) {
