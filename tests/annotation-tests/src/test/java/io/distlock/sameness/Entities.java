@@ -71,7 +71,8 @@ final class Entities {
     private static String libraries() {
         String separator = System.getProperty("path.separator");
         return Arrays.stream(System.getProperty("java.class.path").split(separator, -1))
-                .filter(jar -> jar.matches(".*(jakarta\\.persistence|hibernate-core|spring-(data|core|beans)|jspecify).*"))
+                .filter(jar ->
+                        jar.matches(".*(jakarta\\.persistence|hibernate-core|spring-(data|core|beans)|jspecify).*"))
                 .collect(Collectors.joining(separator));
     }
 
@@ -79,7 +80,8 @@ final class Entities {
         List<String> text = new ArrayList<>();
         text.addAll(order(model));
         text.addAll(line(model));
-        text.add("@Entity(name = \"Journal#\") @Table(name = \"journal#\") public static class Journal# { @Id int id; }");
+        text.add(
+                "@Entity(name = \"Journal#\") @Table(name = \"journal#\") public static class Journal# { @Id int id; }");
         text.add("@Embeddable public static class Address# { String city = \"Oslo\"; int floor;");
         if (model.has(Trait.PARENT)) {
             text.add("@Parent Order# owner; public Order# getOwner() { return owner; }");

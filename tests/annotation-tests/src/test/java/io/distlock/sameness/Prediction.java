@@ -183,6 +183,9 @@ final class Prediction implements Observer {
         if (entry == null || entry.getStatus().isDeletedOrGone()) {
             return;
         }
+        if (entry.isExistsInDatabase()) {
+            usesTable(); // without the lock, the session would have answered a load by ID
+        }
         Map<String, Object> row = row(entity, entry);
         boolean hasConflict = false;
         for (String name : DIVERGING) {
@@ -217,7 +220,9 @@ final class Prediction implements Observer {
         PersistenceContext session = session();
         return session == null
                 ? List.of()
-                : Stream.of(session.reentrantSafeEntityEntries()).map(Map.Entry::getKey).toList();
+                : Stream.of(session.reentrantSafeEntityEntries())
+                        .map(Map.Entry::getKey)
+                        .toList();
     }
 
     private @Nullable EntityEntry entry(Object entity) {

@@ -108,7 +108,8 @@ final class Request {
             case REMOVE_LINE ->
                 lines(order).stream()
                         .min(Comparator.comparing(line -> Instances.label(open(line))))
-                        .ifPresent(line -> Fields.remove(Fields.get(order, "lines"), Instances.label(open(line)), line));
+                        .ifPresent(
+                                line -> Fields.remove(Fields.get(order, "lines"), Instances.label(open(line)), line));
             case SHIP_LINES -> lines(order).forEach(line -> Fields.set(open(line), "state", "shipped"));
             case SUM_LINES -> sumLines(order);
             case SAVE_LINE -> saveLine(id, order);

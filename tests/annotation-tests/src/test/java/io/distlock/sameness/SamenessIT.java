@@ -69,7 +69,9 @@ class SamenessIT {
             Duration length = DurationStyle.detectAndParse(Objects.requireNonNullElse(duration, "1m"));
             long end = System.nanoTime() + length.toNanos();
             BooleanSupplier hasTime = () -> counts.isEmpty() || System.nanoTime() - end < 0;
-            for (long next = Objects.requireNonNullElse(first, 0L); hasTime.getAsBoolean(); next += SEEDS_PER_APPLICATION) {
+            for (long next = Objects.requireNonNullElse(first, 0L);
+                    hasTime.getAsBoolean();
+                    next += SEEDS_PER_APPLICATION) {
                 check(seedsFrom(next), false, hasTime, folder);
             }
         } else {
@@ -107,7 +109,8 @@ class SamenessIT {
             counts.merge("ending with " + comparison.expected().ending(), 1, Integer::sum);
             comparison.effects().forEach(effect -> counts.merge(effect.name(), 1, Integer::sum));
             if (comparison.differs()) {
-                Flow shrunk = Variants.shrink(flow, smaller -> Comparison.of(shop, smaller).differsLike(comparison));
+                Flow shrunk = Variants.shrink(
+                        flow, smaller -> Comparison.of(shop, smaller).differsLike(comparison));
                 differences.add("Seed " + seed + ": " + Comparison.of(shop, shrunk));
                 System.out.println(differences.get(differences.size() - 1));
                 return;
@@ -133,14 +136,14 @@ class SamenessIT {
         assertThat(expected.matches(shop.runWithoutLocks(flow, clearing))).isFalse();
     }
 
-    /** The sample has one form at each position. */
+    /** The sample has one form at about half of the positions. */
     private static List<Flow> withLocks(long seed, boolean isSample) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Flow> flows = new ArrayList<>();
         for (Form form : Form.values()) {
             List<Flow> positions = Variants.withLocks(Flow.of(seed), form, random);
             for (int i = 0; i < positions.size(); i++) {
-                if (!isSample || (seed + i) % Form.values().length == form.ordinal()) {
+                if (!isSample || (seed + 3L * i) % (2L * Form.values().length) == form.ordinal()) {
                     flows.add(positions.get(i));
                 }
             }

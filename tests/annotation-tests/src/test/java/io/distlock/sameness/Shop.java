@@ -103,8 +103,7 @@ final class Shop implements AutoCloseable {
         jdbc.execute("DROP TABLE report");
         jdbc.execute("INSERT INTO clerk VALUES (1)");
         for (Model model : models) {
-            transactions.executeWithoutResult(
-                    status -> new Instances(model).populate(entities));
+            transactions.executeWithoutResult(status -> new Instances(model).populate(entities));
             new Tables(model, jdbc).save();
         }
     }
@@ -133,7 +132,8 @@ final class Shop implements AutoCloseable {
     }
 
     private void prepare(GenericApplicationContext starting) {
-        String[] types = Stream.of(ClassUtils.resolveClassName(Entities.OUTER, classes).getClasses())
+        String[] types = Stream.of(
+                        ClassUtils.resolveClassName(Entities.OUTER, classes).getClasses())
                 .filter(type -> type.isAnnotationPresent(Entity.class))
                 .map(Class::getName)
                 .toArray(String[]::new);
@@ -148,12 +148,10 @@ final class Shop implements AutoCloseable {
             observer.usesTable();
             return sql;
         };
-        starting.registerBean(
-                BeanPostProcessor.class, () -> new Inspecting(inspector));
+        starting.registerBean(BeanPostProcessor.class, () -> new Inspecting(inspector));
     }
 
-    private record Inspecting(StatementInspector inspector)
-            implements BeanPostProcessor {
+    private record Inspecting(StatementInspector inspector) implements BeanPostProcessor {
         @Override
         public Object postProcessBeforeInitialization(Object bean, String name) {
             if (bean instanceof AbstractEntityManagerFactoryBean unit) {
