@@ -78,6 +78,13 @@ record Flow(Model model, boolean isInView, List<Node> body) {
                 : new Flow(model, true, withTransactions(steps, random));
     }
 
+    boolean has(Action action) {
+        return body.stream()
+                .flatMap(
+                        node -> node instanceof Transaction transaction ? transaction.body().stream() : Stream.of(node))
+                .anyMatch(node -> node instanceof Step step && step.action() == action);
+    }
+
     Flow with(List<Node> body) {
         return new Flow(model, isInView, body);
     }

@@ -136,14 +136,15 @@ class SamenessIT {
         assertThat(expected.matches(shop.runWithoutLocks(flow, clearing))).isFalse();
     }
 
-    /** The sample has one form at about half of the positions. */
+    /** The sample has one form at every third position, or at each if a bulk update can cause a refusal. */
     private static List<Flow> withLocks(long seed, boolean isSample) {
         SplittableRandom random = new SplittableRandom(seed);
+        int stride = Flow.of(seed).has(Action.BULK_UPDATE) ? 1 : 3;
         List<Flow> flows = new ArrayList<>();
         for (Form form : Form.values()) {
             List<Flow> positions = Variants.withLocks(Flow.of(seed), form, random);
             for (int i = 0; i < positions.size(); i++) {
-                if (!isSample || (seed + 3L * i) % (2L * Form.values().length) == form.ordinal()) {
+                if (!isSample || (i % stride == 0 && (seed + i) % Form.values().length == form.ordinal())) {
                     flows.add(positions.get(i));
                 }
             }
