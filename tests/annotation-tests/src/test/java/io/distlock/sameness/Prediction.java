@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -34,6 +35,8 @@ final class Prediction implements Observer {
         REFRESH,
         /** Writing any other earlier entity under the lock fails if its row has changed. */
         STALE_WRITE,
+        /** Such a write does not overwrite the default of a column that the session's own insert left out. */
+        KEPT_DEFAULT,
         /** A lock that lasts until the commit is refused in a {@code REPEATABLE READ} transaction of MySQL that has used a table. */
         INSIDE_SNAPSHOT
     }
@@ -127,11 +130,15 @@ final class Prediction implements Observer {
     @Override
     public void writes(Object entity) {
         EntityEntry entry = entry(entity);
-        if (entry != null && isUnchecked(entity)) {
+        if (entry != null && isUnchecked(entity) && !isWrittenCompletely(entity, entry)) {
             Map<String, Object> row = row(entity, entry);
             if (!row.isEmpty() && !Objects.equals(row.get("amount"), entry.getLoadedValue("amount"))) {
                 effects.add(Effect.STALE_WRITE);
                 throw new OptimisticLockException();
+            }
+            if (row.get("tier") != null && Fields.find(entity, "tier") == null) {
+                effects.add(Effect.KEPT_DEFAULT);
+                adopt(entity, entry, "tier", row);
             }
             checked(entity);
         }
@@ -159,6 +166,13 @@ final class Prediction implements Observer {
         return !held.isEmpty() && held.getFirst().unchecked.contains(entity);
     }
 
+    /** No rival can have changed such a row, so it is not read again. */
+    private boolean isWrittenCompletely(Object entity, EntityEntry entry) {
+        return entry.getLockMode() == LockMode.WRITE
+                && entry.getPersister().getPropertySpaces().length == 1
+                && !(Fields.has(entity, "lines") && model.has(Model.Trait.DYNAMIC_UPDATE));
+    }
+
     private void checked(Object entity) {
         held.forEach(lock -> lock.unchecked.remove(entity));
     }
@@ -183,6 +197,10 @@ final class Prediction implements Observer {
         if (entry == null || entry.getStatus().isDeletedOrGone()) {
             return;
         }
+        if (isWrittenCompletely(entity, entry)) {
+            checked(entity);
+            return;
+        }
         if (entry.isExistsInDatabase()) {
             usesTable(); // without the lock, the session would have answered a load by ID
         }
@@ -194,9 +212,7 @@ final class Prediction implements Observer {
             }
             if (Objects.equals(Fields.find(entity, name), entry.getLoadedValue(name))) {
                 effects.add(Effect.REFRESH);
-                Fields.set(entity, name, row.get(name));
-                int index = List.of(entry.getPersister().getPropertyNames()).indexOf(name);
-                entry.getLoadedState()[index] = row.get(name);
+                adopt(entity, entry, name, row);
             } else {
                 hasConflict = true;
             }
@@ -204,6 +220,11 @@ final class Prediction implements Observer {
         if (!hasConflict) {
             checked(entity);
         }
+    }
+
+    private static void adopt(Object entity, EntityEntry entry, String name, Map<String, Object> row) {
+        Fields.set(entity, name, row.get(name));
+        entry.getLoadedState()[List.of(entry.getPersister().getPropertyNames()).indexOf(name)] = row.get(name);
     }
 
     private Map<String, Object> row(Object entity, EntityEntry entry) {

@@ -166,6 +166,10 @@ final class Shop implements AutoCloseable {
                 factory.unwrap(SessionFactoryImplementor.class).getEventEngine().getListenerRegistry();
         PreUpdateEventListener updates = event -> {
             observer.writes(event.getEntity());
+            int tier = List.of(event.getPersister().getPropertyNames()).indexOf("tier");
+            if (tier >= 0) { // a prediction can have changed it
+                event.getState()[tier] = Fields.find(event.getEntity(), "tier");
+            }
             return false;
         };
         PreDeleteEventListener deletions = event -> {
