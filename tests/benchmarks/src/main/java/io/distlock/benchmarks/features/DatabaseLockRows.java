@@ -26,17 +26,21 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Locks in PostgreSQL, and locks on Redis around its transactions. The peer's application has no distlock. */
 final class DatabaseLockRows {
 
     private static final String REDISSON = "Redisson";
+    private static final int LARGE_SESSION = 5000;
 
     @Entity(name = "Item")
     @Table(name = "item")
@@ -71,10 +75,28 @@ final class DatabaseLockRows {
     @Transactional
     static class Sales {
 
+        private final EntityManagerFactory factory;
         private final EntityManager entities;
 
         Sales(EntityManagerFactory factory) {
+            this.factory = factory;
             this.entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+        }
+
+        /** Does what a request with open-in-view does, which loads so many entities before its locked transaction. */
+        @Transactional(propagation = Propagation.NEVER)
+        public void inView(int loaded, Runnable handler) {
+            try (EntityManager session = factory.createEntityManager()) {
+                session.createQuery("select i from Item i where i.id < :count", Item.class)
+                        .setParameter("count", loaded)
+                        .getResultList();
+                TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(session));
+                try {
+                    handler.run();
+                } finally {
+                    TransactionSynchronizationManager.unbindResource(factory);
+                }
+            }
         }
 
         /** Loads so many entities, and changes one. */
@@ -85,6 +107,11 @@ final class DatabaseLockRows {
                     .getResultList()
                     .get(0)
                     .sold++;
+        }
+
+        @DistributedLock(name = "stock", key = "'first'")
+        public void sellFirst() {
+            entities.find(Item.class, 0).sold++;
         }
 
         @DistributedLock(name = "version", key = "'first'", mode = LockMode.OPTIMISTIC)
@@ -115,6 +142,10 @@ final class DatabaseLockRows {
         this.redisson = resources.redisson(redis);
         this.ours = Items.createIn(postgres, "ours");
         this.theirs = Items.createIn(postgres, "theirs");
+        for (Items items : List.of(ours, theirs)) {
+            items.jdbc()
+                    .update("INSERT INTO item SELECT i, 0 FROM generate_series(?, ?) i", Items.ROWS, LARGE_SESSION - 1);
+        }
         theirs.jdbc().execute(ShedLockJdbcLocks.TABLE);
     }
 
@@ -128,6 +159,9 @@ final class DatabaseLockRows {
                 aroundJpa(1, "", "distlock.store=redis"),
                 aroundJpa(1, ", no advisory lock", noAdvisoryLock).withTarget(1),
                 aroundJpa(100, ", no advisory lock", noAdvisoryLock).withTarget(1),
+                inSession(1),
+                inSession(100),
+                inSession(LARGE_SESSION),
                 aroundJpa(1, ", fencing", "distlock.fencing.jdbc.enabled=true"),
                 Row.of(
                         "Optimistic lock around JPA, %d threads on one key".formatted(LockRows.THREADS),
@@ -149,6 +183,24 @@ final class DatabaseLockRows {
                     Sales sales = group.locked(property);
                     return group.ours.selling(1, 1, thread -> sales.sell(loaded));
                 });
+    }
+
+    /** Redisson's side writes the entity as it was before the lock, which is right only because it has no rival here. */
+    private static Row<DatabaseLockRows> inSession(int loaded) {
+        return Row.<DatabaseLockRows>of(
+                        "Lock around JPA, session of %d".formatted(loaded),
+                        REDISSON,
+                        group -> {
+                            Sales sales = group.plain();
+                            RLock lock = group.redisson.getLock("first");
+                            return group.theirs.selling(
+                                    1, 1, thread -> sales.inView(loaded, () -> Locked.holding(lock, sales::sellFirst)));
+                        },
+                        group -> {
+                            Sales sales = group.locked("distlock.store=redis");
+                            return group.ours.selling(1, 1, thread -> sales.inView(loaded, sales::sellFirst));
+                        })
+                .withTarget(1);
     }
 
     private Measurement versionColumn() {
