@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /**
  * Confirms the writes of one connection with one replica, until that connection is lost.
@@ -36,7 +36,7 @@ final class ReplicaConfirmation {
     private final ReplicaState state;
     private final AtomicReference<CompletableFuture<Void>> latestListing = new AtomicReference<>(DONE);
     private final AtomicReference<Wait> latestWait =
-            new AtomicReference<>(new Wait(CompletableFuture.completedFuture(DONE), NONE_SILENT));
+            new AtomicReference<>(new Wait(CompletableFuture.completedFuture(() -> true), NONE_SILENT));
     private volatile boolean disconnected;
 
     ReplicaConfirmation(NodeConnection master, RedisCalls calls, Duration timeout, ReplicaState state) {
@@ -60,7 +60,7 @@ final class ReplicaConfirmation {
         if (winner != last) {
             return winner;
         }
-        calls.<Void>run(LISTING, call -> unlessRejected(list(call).thenAccept(state::listed), DONE))
+        var unused = calls.<Void>run(LISTING, call -> unlessRejected(list(call).thenAccept(state::listed), DONE))
                 .whenComplete(Stages.completing(next));
         return next;
     }
@@ -94,17 +94,17 @@ final class ReplicaConfirmation {
         if (!last.command().isDone()) { // another thread is sending it
             return last.command().thenCompose(sent -> silentReplicas());
         }
-        if (!last.command().join().isDone()) {
+        if (!last.command().join().getAsBoolean()) {
             return last.silent();
         }
         Wait next = new Wait(new CompletableFuture<>(), new CompletableFuture<>());
         if (!latestWait.compareAndSet(last, next)) {
             return silentReplicas();
         }
-        calls.<List<String>>run(WAITING, timeout, call -> unlessRejected(send(call, next), NONE_SILENT)
+        var unused = calls.<List<String>>run(WAITING, timeout, call -> unlessRejected(send(call, next), NONE_SILENT)
                         .thenApply(this::requireSameConnection))
                 .whenComplete(Stages.completing(next.silent()));
-        next.command().complete(DONE); // if it could not be sent
+        next.command().complete(() -> true); // if it could not be sent
         return next.silent();
     }
 
@@ -118,7 +118,7 @@ final class ReplicaConfirmation {
             }
             return list(call).thenApply(listing -> afterTimeout(listing, joining));
         });
-        wait.command().complete(command);
+        wait.command().complete(command::isDone);
         return silent;
     }
 
@@ -157,8 +157,8 @@ final class ReplicaConfirmation {
     /**
      * One {@code WAIT}.
      *
-     * @param command completes when the command was sent, with the future of its response
+     * @param command completes when the command was sent, with a test of whether its response has arrived
      * @param silent completes with the addresses of the online replicas if none of them has confirmed, and otherwise with an empty list
      */
-    private record Wait(CompletableFuture<Future<?>> command, CompletableFuture<List<String>> silent) {}
+    private record Wait(CompletableFuture<BooleanSupplier> command, CompletableFuture<List<String>> silent) {}
 }
