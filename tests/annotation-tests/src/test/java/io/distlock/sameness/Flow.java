@@ -67,7 +67,7 @@ record Flow(Model model, boolean isInView, List<Node> body) {
         List<Step> steps = new ArrayList<>(THEMES.get((int) (seed % THEMES.size())));
         int subject = steps.isEmpty() ? ORDINARY : steps.get(0).order();
         for (int left = steps.isEmpty() ? 7 : 1 + random.nextInt(4); left > 0; left--) {
-            Action action = Action.values()[random.nextInt(Action.values().length)];
+            Action action = List.of(Action.values()).get(random.nextInt(Action.values().length));
             int order = random.nextInt(3) > 0 ? subject : 1 + random.nextInt(LARGE);
             steps.add(random.nextInt(steps.size() + 1), new Step(action, action == CREATE ? NEW : order));
         }

@@ -43,7 +43,7 @@ record Instances(Model model) {
             values.addAll(owner == null || Hibernate.unproxy(owner) == entity ? List.of() : List.of("another parent"));
         }
         if (Fields.has(entity, "price")) {
-            values.add(String.format(Locale.ROOT, "price=%.2f", Fields.get(entity, "price")));
+            values.add(String.format(Locale.ROOT, "price=%.2f", (Double) Fields.get(entity, "price")));
             values.add(("code=" + Fields.get(entity, "code") + Fields.get(entity, "details")).replace(" ", ""));
         }
         return String.join(" ", values);

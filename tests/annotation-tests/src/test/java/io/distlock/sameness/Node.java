@@ -32,7 +32,11 @@ sealed interface Node {
         }
     }
 
-    /** @param order the order that {@link Argument#ORDER} and {@link Argument#COMMAND} pass, if the request has it */
+    /**
+     * A body under a lock.
+     *
+     * @param order the order that {@link Argument#ORDER} and {@link Argument#COMMAND} pass, if the request has it
+     */
     record Locked(Form form, Argument argument, int order, List<Node> body) implements Block {
         @Override
         public Block with(List<Node> body) {

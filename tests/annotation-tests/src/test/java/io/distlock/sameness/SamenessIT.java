@@ -144,7 +144,10 @@ class SamenessIT {
         for (Form form : Form.values()) {
             List<Flow> positions = Variants.withLocks(Flow.of(seed), form, random);
             for (int i = 0; i < positions.size(); i++) {
-                if (!isSample || (i % stride == 0 && (seed + i) % Form.values().length == form.ordinal())) {
+                if (!isSample
+                        || (i % stride == 0
+                                && (seed + i) % Form.values().length
+                                        == List.of(Form.values()).indexOf(form))) {
                     flows.add(positions.get(i));
                 }
             }

@@ -68,7 +68,7 @@ final class Variants {
     }
 
     private static Locked lock(Form form, List<Node> body, SplittableRandom random) {
-        Argument argument = Argument.values()[random.nextInt(Argument.values().length)];
+        Argument argument = List.of(Argument.values()).get(random.nextInt(Argument.values().length));
         return new Locked(form, form.isHandle() ? Argument.NOTHING : argument, firstOrder(body), body);
     }
 

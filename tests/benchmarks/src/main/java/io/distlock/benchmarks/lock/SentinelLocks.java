@@ -31,7 +31,7 @@ public final class SentinelLocks implements Subject {
             locks.ownKeys(16, contenders); // first, because it warms up the JIT compiler sooner
             locks.ownKeys(1, contenders);
         } finally {
-            resources.shutdown();
+            var unused = resources.shutdown();
         }
     }
 
