@@ -24,6 +24,8 @@ final class CollectionOrigins {
     /** The filters under which each kind of collection was filled, or {@link #SEVERAL}. Absent if there were none. */
     private final Map<CollectionPersister, Object> filters = new HashMap<>();
 
+    private final List<Runnable> streams = new ArrayList<>();
+
     CollectionOrigins(SessionImplementor session) {
         this.session = session;
     }
@@ -51,10 +53,28 @@ final class CollectionOrigins {
         }
     }
 
-    void restrict(List<PersistentCollection<?>> collections, Fetches fetches) {
+    /** Any later row of a stream can fill these collections. Returns the action for its end. */
+    Runnable watch(List<PersistentCollection<?>> unfilled, Fetches fetches) {
+        Runnable stream = () -> restrictFilled(unfilled, fetches);
+        if (!unfilled.isEmpty()) {
+            streams.add(stream);
+        }
+        return () -> {
+            if (streams.remove(stream)) {
+                stream.run();
+            }
+        };
+    }
+
+    /** Records what open streams have filled so far. */
+    void settle() {
+        streams.forEach(Runnable::run);
+    }
+
+    void restrictFilled(List<PersistentCollection<?>> collections, Fetches fetches) {
         var context = session.getPersistenceContextInternal();
         for (PersistentCollection<?> collection : collections) {
-            Object owner = collection.getOwner();
+            Object owner = collection.wasInitialized() ? collection.getOwner() : null;
             EntityEntry entry = owner == null ? null : context.getEntry(owner);
             var known = context.getCollectionEntry(collection);
             if (owner != null && entry != null && known != null && known.getLoadedPersister() != null) {

@@ -25,17 +25,20 @@ import org.hibernate.LockMode;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.collection.spi.PersistentBag;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.graph.GraphSemantic;
 import org.hibernate.graph.spi.RootGraphImplementor;
 import org.hibernate.internal.FilterImpl;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
+import org.hibernate.type.ComponentType;
+import org.hibernate.type.ManyToOneType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Reads the stored state of entities with Hibernate's own loader, which knows every mapping. It uses the connection of the application's session,
@@ -47,7 +50,7 @@ final class SecondSession {
      * A connection that streams a result, a large object outside a transaction, or a transaction that has failed. None of them ends a transaction,
      * so the application continues as it would without our read.
      */
-    private static final Pattern BUSY = Pattern.compile("S1000|25P0.");
+    private static final Pattern BUSY = Pattern.compile(SnapshotReads.STREAMING + "|25P0.");
 
     private static final int BATCH_SIZE = 256;
 
@@ -58,6 +61,8 @@ final class SecondSession {
     private final Map<EarlierEntity, StoredEntity> found = new LinkedHashMap<>();
 
     record Request(EarlierEntity entity, LockMode lock, List<StoredCollection> collections) {}
+
+    private record Wanted(StoredCollection original, Restriction restriction, Object owner, StoredEntity result) {}
 
     private interface Work<T> {
         T run(SessionImplementor second, Connection connection) throws SQLException;
@@ -164,9 +169,7 @@ final class SecondSession {
             read(batch);
             sessions.hasTable(name);
         } catch (RuntimeException | SQLException e) {
-            String state = NestedExceptionUtils.getMostSpecificCause(e) instanceof SQLException cause
-                    ? String.valueOf(cause.getSQLState())
-                    : "";
+            String state = stateOf(e);
             if (!BUSY.matcher(state).matches() && !(mayLackTable && state.startsWith("42"))) {
                 throw e;
             }
@@ -180,16 +183,58 @@ final class SecondSession {
         }
     }
 
+    /** PostgreSQL's driver adds the error that has aborted the transaction as a cause, so the outermost state counts. */
+    private static String stateOf(Throwable failure) {
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof SQLException error) {
+                return String.valueOf(error.getSQLState());
+            }
+        }
+        return "";
+    }
+
     private void read(List<Request> batch) {
         List<?> copies = load(batch);
-        // Collections are loaded in batches too. Lazy references have been created before, so none of them joins a
-        // batch.
-        second.setFetchBatchSize(batch.size() > 1 ? BATCH_SIZE : -1);
+        Map<CollectionPersister, List<Wanted>> byRole = new LinkedHashMap<>();
+        Map<EarlierEntity, StoredEntity> read = new LinkedHashMap<>();
         for (int i = 0; i < batch.size(); i++) {
             Object copy = Hibernate.unproxy(copies.get(i));
-            Request request = batch.get(i);
-            found.put(request.entity(), copy == null ? hidden(request.entity()) : stateOf(request, copy));
+            EarlierEntity entity = batch.get(i).entity();
+            StoredEntity stored = copy == null ? hidden(entity) : stateOf(entity, copy);
+            read.put(entity, stored);
+            for (StoredCollection each : batch.get(i).collections()) {
+                if (copy != null && owner.origins().hasCurrentFilters(each)) {
+                    byRole.computeIfAbsent(each.persister(), any -> new ArrayList<>())
+                            .add(new Wanted(each, entity.restrictionOf(each), copy, stored));
+                }
+            }
         }
+        byRole.values().forEach(this::readCollections);
+        found.putAll(read);
+    }
+
+    /** Loads collections of one role in batches. One that a join has filled is used, unless it is a bag, in which a join can repeat the elements. */
+    private void readCollections(List<Wanted> wanted) {
+        var context = second.getPersistenceContextInternal();
+        second.setFetchBatchSize(wanted.size() > 1 ? BATCH_SIZE : -1);
+        List<Object> stored = new ArrayList<>();
+        for (Wanted each : wanted) {
+            CollectionKey key = new CollectionKey(
+                    each.original().persister(), each.original().key());
+            PersistentCollection<?> present = context.getCollection(key);
+            if (present != null && (!present.wasInitialized() || present instanceof PersistentBag)) {
+                context.removeCollectionByKey(key);
+            }
+            stored.add(each.original().type().getCollection(key.getKey(), second, each.owner(), false));
+        }
+        for (int i = 0; i < wanted.size(); i++) {
+            Wanted each = wanted.get(i);
+            Hibernate.initialize(stored.get(i));
+            each.result()
+                    .collections()
+                    .put(each.original().role(), StoredCollection.elements(stored.get(i), each.restriction()));
+        }
+        second.setFetchBatchSize(-1);
     }
 
     @SuppressWarnings({"deprecation", "removal"}) // Hibernate 6.6 lacks findMultiple
@@ -228,6 +273,34 @@ final class SecondSession {
         }
     }
 
+    /** A reference is also null if a restriction hides its target. Its column then still has the key, which a write must not erase. */
+    @SuppressWarnings("ReferenceEquality")
+    private @Nullable Object keepHidden(Type type, @Nullable Object loaded, @Nullable Object stored) {
+        if (loaded == null || loaded == UNFETCHED_PROPERTY || stored == UNFETCHED_PROPERTY) {
+            return stored;
+        }
+        if (type instanceof ManyToOneType reference && stored == null) {
+            Object id = new ValueComparison(second.getFactory()).idOf(loaded);
+            return id != null && second.internalLoad(reference.getAssociatedEntityName(), id, true, true) == null
+                    ? loaded
+                    : null;
+        }
+        if (type instanceof ComponentType component
+                && stored != null
+                && stored.getClass().isInstance(loaded)) {
+            Object[] before = component.getPropertyValues(loaded);
+            @Nullable Object[] parts = component.getPropertyValues(stored);
+            boolean hasHidden = false;
+            for (int i = 0; i < parts.length; i++) {
+                Object part = keepHidden(component.getSubtypes()[i], before[i], parts[i]);
+                hasHidden |= part != parts[i];
+                parts[i] = part;
+            }
+            return hasHidden ? component.replacePropertyValues(stored, parts, second) : stored;
+        }
+        return stored;
+    }
+
     /** A restriction can hide a row, but not from Hibernate's snapshot. That has only basic attributes. */
     private StoredEntity hidden(EarlierEntity original) {
         EntityPersister persister = original.persister();
@@ -241,8 +314,8 @@ final class SecondSession {
         return new StoredEntity(row, true, false, Map.of());
     }
 
-    private StoredEntity stateOf(Request request, Object copy) {
-        EntityPersister persister = request.entity().persister();
+    private StoredEntity stateOf(EarlierEntity original, Object copy) {
+        EntityPersister persister = original.persister();
         Type[] types = persister.getPropertyTypes();
         Object[] row = second.getPersistenceContextInternal()
                 .getEntry(copy)
@@ -253,23 +326,17 @@ final class SecondSession {
         boolean isChanged = IntStream.range(0, row.length)
                 .anyMatch(i ->
                         row[i] != UNFETCHED_PROPERTY && !values.same(types[i], row[i], current[i], Tolerance.STORED));
-        Object[] loaded = request.entity().loadedState();
+        Object[] loaded = original.loadedState();
         for (int i = 0; i < row.length; i++) {
             if (row[i] == UNFETCHED_PROPERTY && loaded[i] != UNFETCHED_PROPERTY && !types[i].isCollectionType()) {
                 row[i] = ((LazyPropertyInitializer) persister)
                         .initializeLazyProperty(persister.getPropertyNames()[i], copy, second);
             }
-        }
-        Map<String, List<StoredCollection.Element>> collections = new HashMap<>();
-        for (StoredCollection each : request.collections()) {
-            if (owner.origins().hasCurrentFilters(each)) {
-                Object stored = each.type().getCollection(each.key(), second, copy, false);
-                Hibernate.initialize(stored);
-                collections.put(
-                        each.role(),
-                        StoredCollection.elements(stored, request.entity().restrictionOf(each)));
+            Object kept = keepHidden(types[i], loaded[i], row[i]);
+            if (kept != null) {
+                row[i] = kept;
             }
         }
-        return new StoredEntity(row, false, isChanged, collections);
+        return new StoredEntity(row, false, isChanged, new HashMap<>());
     }
 }

@@ -2,6 +2,7 @@ package io.distlock.lock.interceptor.session;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.hibernate.LockMode;
 import org.hibernate.ScrollableResults;
@@ -15,6 +16,8 @@ import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperation;
 import org.hibernate.sql.exec.spi.JdbcParameterBinding;
 import org.hibernate.sql.exec.spi.JdbcParameterBindings;
+import org.hibernate.sql.results.spi.ManagedResultConsumer;
+import org.hibernate.sql.results.spi.RowTransformer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -26,7 +29,7 @@ final class Select {
     private final Fetches fetches;
     private final boolean isNative;
 
-    /** A call of Hibernate's executor, whose arguments begin with the select, and have the parameters just before the context. */
+    /** A call of Hibernate's executor, whose arguments begin with the select, and have the context between the parameters and the row transformer. */
     @SuppressWarnings("ArrayRecordComponent")
     record Call(Object executor, Method method, Object[] arguments, int contextAt) {
 
@@ -53,26 +56,19 @@ final class Select {
     @Nullable
     Object run() throws Throwable {
         List<PersistentCollection<?>> unfilled = state.origins().beforeSelect(fetches);
-        Object result = load(call.executor(), call.method(), call.arguments());
+        List<Object> rowsRead = new ArrayList<>();
+        Object result = load(call.executor(), call.method(), collectingUnreturned(rowsRead));
         if (result instanceof ScrollableResults<?> rows) {
-            state.origins().restrict(unfilled, fetches); // any later row can fill them
-            return SelectInterceptor.proxy(rows, (proxy, method, arguments) -> {
-                Object row = load(rows, method, arguments);
-                if (method.getName().equals("get")) {
-                    state.read(row, fetches.depth());
-                }
-                return row;
-            });
+            return reading(rows, state.origins().watch(unfilled, fetches));
         }
         if (!fetches.restricted().isEmpty()) {
             // A lock mode can increment versions.
             if (!isNative && call.context().getQueryOptions().getLockOptions().getLockMode() == LockMode.NONE) {
                 state.refill(this);
             }
-            unfilled.removeIf(collection -> !collection.wasInitialized());
-            state.origins().restrict(unfilled, fetches);
+            state.origins().restrictFilled(unfilled, fetches);
         }
-        state.read(result, fetches.depth());
+        state.read(rowsRead.isEmpty() ? result : rowsRead, fetches.depth());
         return result;
     }
 
@@ -92,6 +88,33 @@ final class Select {
             }
         };
         ReflectionUtils.invokeMethod(call.method(), call.executor(), arguments);
+    }
+
+    /** A load of several keys returns nothing, and leaves its rows in the session. */
+    private Object[] collectingUnreturned(List<Object> rows) {
+        if (!state.hasHoldings() || !Arrays.asList(call.arguments()).contains(ManagedResultConsumer.INSTANCE)) {
+            return call.arguments();
+        }
+        Object[] arguments = call.arguments().clone();
+        if (arguments[call.contextAt() + 1] instanceof RowTransformer<?> transformer) {
+            arguments[call.contextAt() + 1] = (RowTransformer<Object>) row -> {
+                rows.addAll(Arrays.asList(row));
+                return transformer.transformRow(row);
+            };
+        }
+        return arguments;
+    }
+
+    private Object reading(ScrollableResults<?> rows, Runnable closed) {
+        return SelectInterceptor.proxy(rows, (proxy, method, arguments) -> {
+            Object row = load(rows, method, arguments);
+            if (method.getName().equals("get")) {
+                state.read(row, fetches.depth());
+            } else if (method.getName().equals("close")) {
+                closed.run();
+            }
+            return row;
+        });
     }
 
     private @Nullable Object load(Object target, Method method, Object @Nullable [] arguments) throws Throwable {

@@ -3,6 +3,7 @@ package io.distlock.lock.interceptor.session;
 import io.distlock.jdbc.InnoDbSnapshot;
 import io.distlock.spring.DeferredCommit;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.Set;
 import org.hibernate.LockMode;
@@ -23,6 +24,9 @@ final class SnapshotReads {
             LockMode.PESSIMISTIC_FORCE_INCREMENT,
             LockMode.UPGRADE_NOWAIT,
             LockMode.UPGRADE_SKIPLOCKED);
+
+    /** The state with which Connector/J rejects each statement while it streams a result. */
+    static final String STREAMING = "S1000";
 
     private final SessionImplementor session;
     private long localTransactions;
@@ -55,7 +59,9 @@ final class SnapshotReads {
 
     /** Records that the session may have got a row from a locking read. */
     void readWithLock() {
-        if (apply(session)) {
+        if (apply(session)
+                && (session.isTransactionInProgress()
+                        || DeferredCommit.joining().isPresent())) {
             lockedIn = transaction();
         }
     }
@@ -77,19 +83,26 @@ final class SnapshotReads {
         }
         Object transaction = transaction();
         return session.doReturningWork(connection -> {
-            if (!isJoining && connection.getAutoCommit()) {
-                return false;
-            }
-            if (!transaction.equals(askedIn)) {
-                boolean isMarked =
-                        !isJoining && InnoDbSnapshot.isMarked(connection); // the driver's query clears the mark
-                areRepeatable = connection.getTransactionIsolation() >= Connection.TRANSACTION_REPEATABLE_READ;
-                askedIn = transaction;
-                if (isMarked) {
-                    InnoDbSnapshot.mark(connection);
+            try {
+                return (isJoining || !connection.getAutoCommit()) && isRepeatable(connection, transaction, isJoining);
+            } catch (SQLException e) {
+                if (STREAMING.equals(e.getSQLState())) {
+                    return true;
                 }
+                throw e;
             }
-            return areRepeatable;
         });
+    }
+
+    private boolean isRepeatable(Connection connection, Object transaction, boolean isJoining) throws SQLException {
+        if (!transaction.equals(askedIn)) {
+            boolean isMarked = !isJoining && InnoDbSnapshot.isMarked(connection); // the driver's query clears the mark
+            areRepeatable = connection.getTransactionIsolation() >= Connection.TRANSACTION_REPEATABLE_READ;
+            askedIn = transaction;
+            if (isMarked) {
+                InnoDbSnapshot.mark(connection);
+            }
+        }
+        return areRepeatable;
     }
 }

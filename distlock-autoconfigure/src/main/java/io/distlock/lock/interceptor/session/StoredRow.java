@@ -13,6 +13,7 @@ import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.EmbeddedComponentType;
 import org.hibernate.type.OneToOneType;
@@ -36,6 +37,7 @@ final class StoredRow {
     private boolean isInserted;
 
     private boolean isStale;
+    private boolean isBehind;
     private boolean isHidden;
     private boolean isLoadRepeatable;
 
@@ -50,6 +52,7 @@ final class StoredRow {
 
     void loaded() {
         isStale = false;
+        isBehind = false;
         isHidden = false;
     }
 
@@ -77,6 +80,11 @@ final class StoredRow {
         return isStale;
     }
 
+    /** Whether the last comparison has found a change that it did not adopt. */
+    boolean isBehind() {
+        return isBehind;
+    }
+
     /** Whether a new session did not find it at the last comparison. */
     boolean isHidden() {
         return isHidden;
@@ -91,12 +99,19 @@ final class StoredRow {
         return mergedInto != null;
     }
 
-    /** A row is current if this transaction has written all its columns. Without a version, the loaded state can serve as one. */
+    /** Whether it can differ from the database. Without a version, the loaded state can serve as one, and must then stay. */
     boolean isSuspect() {
         return !persister.optimisticLockStyle().isAllOrDirty()
-                && (entry.getLockMode() != LockMode.WRITE
-                        || persister.getMappedClass().isAnnotationPresent(DynamicUpdate.class)
-                        || persister.getPropertySpaces().length > 1);
+                && (!isWrittenCompletely()
+                        || IntStream.range(0, persister.getPropertyTypes().length)
+                                .anyMatch(this::isOnlyRead));
+    }
+
+    /** Whether this transaction has written all the columns that it can write, which have been locked since. */
+    boolean isWrittenCompletely() {
+        return entry.getLockMode() == LockMode.WRITE
+                && !persister.getMappedClass().isAnnotationPresent(DynamicUpdate.class)
+                && persister.getPropertySpaces().length == 1;
     }
 
     /**
@@ -109,6 +124,7 @@ final class StoredRow {
     boolean compare(StoredEntity stored, Object @Nullable [] flushed, SessionImplementor session) {
         Object[] row = stored.row();
         isStale = false;
+        isBehind = false;
         isHidden = stored.isHidden();
         isLoadRepeatable = !stored.isChangedByCallback();
         hasOwnReferences &= row != null;
@@ -127,9 +143,12 @@ final class StoredRow {
         }
         isLoadRepeatable |= !hasPending;
         Tolerance tolerance = hasOwnValues() ? Tolerance.WRITTEN : Tolerance.STORED;
+        boolean isWritten = isWrittenCompletely();
         boolean hasAdopted = false;
         for (int i = 0; i < row.length; i++) {
-            if (!isCompared(i, loaded, row) || values.same(types[i], loaded[i], row[i], tolerance)) {
+            if (!isCompared(i, loaded, row)
+                    || (isWritten && !isOnlyRead(i))
+                    || values.same(types[i], loaded[i], row[i], tolerance)) {
                 continue;
             }
             // A generated value cannot be told from that of a rival. Adopting it at the flush overwrites neither.
@@ -144,10 +163,11 @@ final class StoredRow {
                 hasOwnReferences &= !refers(types[i]);
                 hasAdopted = true;
             } else {
+                isBehind = true;
                 isStale |= isOverwritten(i, loaded[i]);
             }
         }
-        isInserted &= hasPending || isStale;
+        isInserted &= hasPending || isStale || isWritten;
         return hasAdopted;
     }
 
@@ -181,6 +201,12 @@ final class StoredRow {
                 && row[attribute] != UNFETCHED_PROPERTY
                 && !(persister.getPropertyTypes()[attribute] instanceof EmbeddedComponentType)
                 && !persister.getPropertyNames()[attribute].endsWith("Backref");
+    }
+
+    /** A formula, or a column that no update writes. */
+    private boolean isOnlyRead(int attribute) {
+        return !persister.getPropertyUpdateability()[attribute]
+                && persister.getPropertyTypes()[attribute] instanceof BasicType;
     }
 
     private boolean isVersion(int attribute) {

@@ -272,6 +272,19 @@ class LockedEntitiesIT {
     }
 
     @Test
+    void nativeQueryBeforeTheTransactionDoesNotPreventARefresh() {
+        shop.inView(() -> {
+            entities.createNativeQuery("select * from item", Item.class).getResultList();
+            takePen();
+            till.next(() -> item("pen").pieces--);
+
+            shop.inTransaction(() -> till.sell(List.of()));
+        });
+
+        assertThat(pens()).isEqualTo(8);
+    }
+
+    @Test
     void valuesThatTheDatabaseStoresInAnotherFormAreNoConflict() {
         shop.inView(() -> {
             Offer offer = new Offer();

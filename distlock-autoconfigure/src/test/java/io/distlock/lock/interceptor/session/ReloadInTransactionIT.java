@@ -59,14 +59,14 @@ class ReloadInTransactionIT {
                                     .createQuery("from item")
                                     .setHint("org.hibernate.fetchSize", fetchSize)
                                     .getResultStream()) {
-                                audit.record();
+                                audit.record(pen);
                             }
                         });
                         new TransactionTemplate(shop.transactions).executeWithoutResult(status -> {
                             assertThatThrownBy(() -> shop.jdbc.execute("select n from missing"))
                                     .hasMessageContaining("missing");
                             status.setRollbackOnly();
-                            audit.record();
+                            audit.record(pen);
                         });
                     }));
 
@@ -81,6 +81,6 @@ class ReloadInTransactionIT {
 
         @DistributedLock("audit")
         @Transactional(propagation = Propagation.REQUIRES_NEW)
-        public void record() {}
+        public void record(Item item) {}
     }
 }
