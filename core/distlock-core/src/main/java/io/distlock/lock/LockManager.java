@@ -44,7 +44,10 @@ public interface LockManager {
      * <p>If the action returns an unfinished {@link CompletionStage} or {@code Future}, other than a {@code ScheduledFuture}, the lock is also
      * held until that completes. For a {@code CompletableFuture}, you get another one, which fails with {@link LockLostException} if the lock
      * was lost meanwhile. A more specific type, such as a driver's own future, is returned as it is: it reports no loss, and cancelling it
-     * releases the lock. A lazy result, such as a {@code Mono}, is rejected, because its work has not started.
+     * releases the lock. In a transaction, a later call for the same lock waits for the unfinished work, for up to its {@code waitTime}.
+     *
+     * <p>A lazy result is rejected after the action has run, because its work has not started. Examples are a {@code Mono}, a {@code Stream},
+     * and a {@code Callable} that is a lambda or of an anonymous class.
      *
      * @throws LockNotAcquiredException if the lock was not acquired, so the action has not run
      * @throws LockLostException if the action has returned, but the lock was lost while it ran
@@ -59,8 +62,9 @@ public interface LockManager {
      * bound. They fail if it is lost, and {@linkplain LockRequest#withRelease keep} an exclusive lock until they end.
      *
      * <p>An exclusive handle also covers the writing transactions that this thread begins, until it is closed or bound to another thread, or
-     * its servlet request or {@code @Scheduled} run ends. After a loss, that lasts for one more lease, or until the thread acquires the lock
-     * again. A request with a {@code maxHoldTime} or {@link ReleaseTime#AFTER_METHOD} opts out. Only {@link LockHandle#bind()} makes a handle
+     * its servlet request or {@code @Scheduled} run ends. After a loss, that lasts for one more lease, or until the thread acquires another
+     * such handle with all its keys. Work under an exclusive call that holds all its keys is exempt.
+     * A request with a {@code maxHoldTime} or {@link ReleaseTime#AFTER_METHOD} opts out. Only {@link LockHandle#bind()} makes a handle
      * reentrant.
      *
      * @return empty if the lock stayed busy, or if the thread was interrupted, whose flag is then set again

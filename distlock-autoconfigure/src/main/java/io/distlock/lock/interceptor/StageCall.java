@@ -26,7 +26,8 @@ import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
  * Runs a method that returns a {@link CompletionStage}. A call that {@code @Async} has given a thread of its own waits for the lock there,
  * and works there. Any other caller is not blocked: if the lock comes later, the method is called on another thread, with the caller's
  * lock context and the new lock bound to it. Cancelling the returned future while it waits ends the wait. Later, it cancels the
- * stage of the method only if that can stop the work.
+ * stage of the method only if that can stop the work. Any other completion from outside, such as a timeout, counts as a cancellation.
+ * In a transaction that keeps the lock for an earlier call, the caller waits for the stage of that call, and so stays in its transaction.
  *
  * <p>The lock is released when the stage ends. A transaction keeps it longer only if it is active on the thread where the
  * method is called; work on another thread is no part of the caller's transaction.
@@ -43,6 +44,9 @@ final class StageCall {
     private final LockContext callerContext = LockContext.current();
     private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
 
+    /** Completes when the work has ended, before the result does. */
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
     StageCall(LockedCall call, AfterTransaction afterTransaction) {
         this.call = call;
         this.afterTransaction = afterTransaction;
@@ -54,7 +58,8 @@ final class StageCall {
                 .isPresent();
         CompletableFuture<LockHandle> waiting;
         try {
-            waiting = hasOwnThread ? CompletableFuture.completedFuture(call.acquire()) : call.acquireAsync();
+            boolean blocks = hasOwnThread || call.annotatedLocks().stages().precede(call.request());
+            waiting = blocks ? CompletableFuture.completedFuture(call.acquire()) : call.acquireAsync();
         } catch (RuntimeException e) {
             waiting = CompletableFuture.failedFuture(e);
         }
@@ -127,16 +132,22 @@ final class StageCall {
         AnnotatedLock lock = release.lock();
         WorkInterrupt interrupt = WorkInterrupt.begin(lock);
         CompletionStage<?> work;
+        lock.setRunning(true);
         try {
             work = stage(call.proceed());
         } catch (Throwable failure) {
+            lock.setRunning(false);
             lock.failed();
             Throwable explained = lock.explain(failure, interrupt.end());
             release.workEnded();
             result.completeExceptionally(explained);
             return;
         }
+        lock.setRunning(false);
         interrupt.end();
+        if (afterTransaction.isActive()) {
+            call.annotatedLocks().stages().add(lock, end);
+        }
         cancelWithResult(work);
         if (lock.interruptsWhenLost()) {
             lock.handle()
@@ -164,6 +175,7 @@ final class StageCall {
             release.workFailed(failure);
         }
         release.workEnded();
+        end.complete(true);
         complete(value, outcome);
     }
 
@@ -175,12 +187,15 @@ final class StageCall {
         }
     }
 
-    /** Passes on the loss of the lock, and a cancellation if that stops the work. */
+    /** Passes on the loss of the lock, and a completion from outside if a cancellation stops the work. */
     private void cancelWithResult(CompletionStage<?> stage) {
         result.whenComplete((value, failure) -> {
-            if (failure instanceof LockLostException || (result.isCancelled() && ActionResults.isStoppable(stage))) {
+            if (end.isDone()) {
+                return;
+            }
+            if (failure instanceof LockLostException || ActionResults.isStoppable(stage)) {
                 ActionResults.cancel(stage);
-            } else if (result.isCancelled()) {
+            } else {
                 warnUnlessItEnds(stage);
             }
         });
@@ -195,7 +210,7 @@ final class StageCall {
         var unused = ended.thenAccept(inTime -> {
             if (!inTime) {
                 logger.warn(
-                        ("Lock '%s' is still held %d s after its call was cancelled, because the future that the method returned"
+                        ("Lock '%s' is still held %d s after its call was cancelled or timed out, because the future that the method returned"
                                         + " has not completed. Complete that future when its work ends, or set maxHoldTime.")
                                 .formatted(call.request().key(), patience.toSeconds()));
             }

@@ -10,6 +10,7 @@ import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockLostException;
 import io.distlock.lock.LockManager;
+import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.ReleaseTime;
 import io.distlock.lock.engine.LockEngine;
@@ -203,7 +204,7 @@ class ResultsOfCallTests {
         for (Object result : List.of(
                 CompletableFuture.completedFuture("done"),
                 CompletableFuture.failedStage(new IllegalStateException()),
-                Stream.of("done"),
+                new Job(),
                 reminder)) {
             assertThat(manager.locks().call(request, () -> result)).isSameAs(result);
             assertThat(isLocked(manager)).isFalse();
@@ -222,6 +223,83 @@ class ResultsOfCallTests {
         if (manager == Manager.BEAN) {
             shop.assertReported(LockProblem.LAZY_RESULT);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void streamIsRejectedAndClosed(Manager manager) {
+        AtomicBoolean isClosed = new AtomicBoolean();
+        Stream<String> stream = Stream.of("late").onClose(() -> isClosed.set(true));
+
+        assertThatThrownBy(() -> manager.locks().call(request, () -> stream))
+                .hasMessageContainingAll(LockProblem.LAZY_RESULT.tag(), "has already run");
+
+        assertThat(isClosed).isTrue();
+        if (manager == Manager.BEAN) {
+            shop.assertReported(LockProblem.LAZY_RESULT);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void completionFromOutsideActsAsACancellation(Manager manager) {
+        CompletableFuture<String> stoppable = Mono.<String>never().toFuture();
+
+        manager.locks().call(request, () -> stoppable).completeExceptionally(new IllegalStateException());
+        assertThat(stoppable.complete("late")).as("was still running").isFalse();
+
+        manager.locks().call(request, () -> work).complete("default");
+        assertThat(isLocked(manager)).isTrue();
+        work.complete("done");
+    }
+
+    @Test
+    void callerThatHasSeenTheResultFindsTheLockFree() {
+        LockRequest atOnce = request.withWaitTime(Duration.ZERO);
+        for (int i = 0; i < 20; i++) {
+            shop.locks.call(atOnce, () -> new FutureTask<>(() -> "done")).run();
+        }
+        assertThat(isLocked(Manager.BEAN)).isFalse();
+
+        OwnFuture own = shop.locks.call(atOnce, OwnFuture::new);
+        CompletableFuture<String> next = own.thenApply(value -> shop.locks.call(atOnce, () -> value));
+        own.complete("done");
+        assertThat(next).isCompletedWithValue("done");
+    }
+
+    @Test
+    void futuresOfOneTransactionLoseNoIncrement() {
+        AtomicInteger counter = new AtomicInteger();
+        var later = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+
+        shop.commit(() -> Stream.generate(
+                        () -> shop.locks.call(request, () -> CompletableFuture.completedFuture(counter.get())
+                                .thenAcceptAsync(read -> counter.set(read + 1), later)))
+                .limit(4)
+                .toList()
+                .forEach(CompletableFuture::join));
+
+        assertThat(counter).hasValue(4);
+    }
+
+    @Test
+    void unfinishedStageRefusesItsSiblingsButNotNestedCalls() {
+        LockRequest brief = request.withWaitTime(Duration.ofMillis(10));
+
+        shop.commit(() -> {
+            var unused = shop.locks.call(brief, () -> {
+                CompletableFuture<String> first = shop.locks.call(brief, () -> work);
+                return first.thenCombine(shop.locks.call(brief, () -> work), String::concat);
+            });
+
+            try {
+                assertThatThrownBy(() -> shop.locks.run(brief, () -> {})).isInstanceOf(LockNotAcquiredException.class);
+                assertThat(shop.locks.tryAcquire(brief)).isEmpty();
+            } finally {
+                work.complete("done");
+            }
+            shop.locks.run(brief, () -> {});
+        });
     }
 
     @Test
@@ -256,6 +334,14 @@ class ResultsOfCallTests {
 
     private boolean isLocked(Manager manager) {
         return manager.locks().isLocked(request.key());
+    }
+
+    private record Job() implements Callable<String> {
+
+        @Override
+        public String call() {
+            return "data";
+        }
     }
 
     static final class OwnFuture extends CompletableFuture<String> {}

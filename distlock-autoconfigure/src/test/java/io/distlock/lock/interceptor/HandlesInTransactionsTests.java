@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.LockProblem;
+import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.junit.jupiter.api.AfterAll;
@@ -79,7 +81,7 @@ class HandlesInTransactionsTests {
         context.registerBean(
                 JdbcTransactionManager.class,
                 () -> new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:handles")));
-        context.register(Infrastructure.class);
+        context.register(Infrastructure.class, Stages.class);
         context.refresh();
     }
 
@@ -336,8 +338,59 @@ class HandlesInTransactionsTests {
             commit(() -> {});
         }
 
-        lose(locks.acquire(STOCK));
-        locks.run(STOCK, () -> commit(() -> {}));
+        commit(() -> {});
+    }
+
+    @Test
+    void lostHandleYieldsToACallOnlyWhileThatHoldsAllItsKeys() {
+        LockRequest accounts = LockRequest.keys("account", 1, 2).withMode(LockMode.WRITE);
+        LockRequest first = LockRequest.of("account", 1).withMode(LockMode.WRITE);
+        try (LockHandle handle = locks.acquire(accounts)) {
+            handle.keys().forEach(key -> lose(handle.of(key)));
+
+            for (LockRequest weaker : List.of(first, accounts.withMode(LockMode.READ))) {
+                locks.run(weaker, this::assertCommitFails);
+                locks.acquire(weaker).close();
+                assertCommitFails();
+            }
+            locks.run(accounts, () -> commit(() -> {}));
+            assertCommitFails();
+
+            locks.acquire(accounts).close();
+            commit(() -> {});
+        }
+    }
+
+    @Test
+    void reentryOfAClosedHandleCoversLaterTransactions() {
+        try (LockHandle handle = Objects.requireNonNull(transaction.execute(status -> {
+            locks.acquire(STOCK).close();
+            locks.acquire(STOCK).close();
+            return locks.acquire(STOCK);
+        }))) {
+            commit(() -> {});
+            lose(handle);
+
+            assertCommitFails();
+        }
+        commit(() -> {});
+    }
+
+    @Test
+    void annotatedStageExcludesItsSiblingsButNotNestedCalls() {
+        Stages stages = context.getBean(Stages.class);
+        CompletableFuture<String> work = new CompletableFuture<>();
+
+        commit(() -> {
+            CompletableFuture<String> first =
+                    stages.run(() -> stages.run(() -> work).thenCombine(stages.run(() -> work), String::concat));
+            CompletableFuture<String> sibling = stages.run(() -> work);
+            work.complete("a");
+
+            assertThat(first).isCompletedWithValue("aa");
+            assertThatThrownBy(sibling::join).hasCauseInstanceOf(LockNotAcquiredException.class);
+            assertThat(stages.run(() -> work)).isCompletedWithValue("a");
+        });
     }
 
     @Test
@@ -463,6 +516,10 @@ class HandlesInTransactionsTests {
         await().atMost(TestTimeout.LIMIT).pollDelay(Duration.ZERO).until(() -> !handle.isValid());
     }
 
+    private void assertCommitFails() {
+        assertThatThrownBy(() -> commit(() -> {})).isInstanceOf(LockLostException.class);
+    }
+
     private long tokenOfHandle() {
         try (LockHandle handle = locks.acquire(STOCK)) {
             return handle.fencingToken();
@@ -480,6 +537,14 @@ class HandlesInTransactionsTests {
 
     private void commit(Runnable work) {
         transaction.executeWithoutResult(status -> work.run());
+    }
+
+    static class Stages {
+
+        @DistributedLock(name = "stock")
+        public CompletableFuture<String> run(Supplier<CompletableFuture<String>> work) {
+            return work.get();
+        }
     }
 
     @ImportAutoConfiguration({

@@ -84,6 +84,11 @@ public final class Acquisition {
         onLeave.set(action);
     }
 
+    /** Whether the action of {@link #onLeave} has yet to run. */
+    public boolean awaitsLeave() {
+        return onLeave.get() != null;
+    }
+
     /** Whether another thread than that of {@link #onLeave} has released it, and no reentry has taken it back since. */
     public boolean isClosedElsewhere() {
         return isClosedElsewhere;

@@ -1,32 +1,29 @@
 package io.distlock.lock.engine;
 
-import io.distlock.concurrent.ApplicationLoader;
 import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.Supertypes;
 import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockKey;
 import java.lang.reflect.Modifier;
-import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Determines from the result of a locked action whether its work continues. Not API. Stateless. */
 public final class ActionResults {
 
-    private static final Duration POLL = Duration.ofMillis(10);
-
     private static final Set<String> LAZY_TYPES = Set.of(
-            "java.util.concurrent.Callable",
             "java.util.concurrent.Flow$Publisher",
+            "java.util.stream.BaseStream",
             "org.reactivestreams.Publisher",
             "kotlinx.coroutines.Deferred",
             "kotlinx.coroutines.flow.Flow",
@@ -52,9 +49,9 @@ public final class ActionResults {
 
     private ActionResults() {}
 
-    /** Whether a result of this type leaves its work to a later consumer, such as a subscriber. */
+    /** Whether a result of this declared type leaves its work to a later consumer, such as a subscriber. */
     public static boolean isLazy(Class<?> type) {
-        return IS_LAZY.get(type);
+        return IS_LAZY.get(type) || Callable.class.isAssignableFrom(type);
     }
 
     /**
@@ -72,24 +69,57 @@ public final class ActionResults {
             Problems problems,
             Function<CompletionStage<?>, CompletableFuture<?>> keep) {
         if (result instanceof CompletionStage<?> stage) {
-            if (!hasEnded(stage)) {
+            if (hasEnded(stage)) {
+                return result;
+            }
+            if (isReplaceable(stage.getClass(), action.getClass())) {
                 CompletableFuture<?> outcome = keep.apply(stage);
-                return isReplaceable(stage.getClass(), action.getClass()) ? (T) outcome : result;
+                var unused = outcome.whenComplete((value, failure) -> {
+                    if (isStoppable(stage) && !hasEnded(stage)) { // completed from outside, as by a timeout
+                        cancel(stage);
+                    }
+                });
+                return (T) outcome;
+            }
+            if (stage instanceof Future<?> future) {
+                FollowedFuture.follow(future, key, keep);
+            } else {
+                var unused = keep.apply(stage);
             }
         } else if (result instanceof Future<?> future) {
             // A periodic task never ends, and a delayed one is not the work of this call.
             if (!(future instanceof ScheduledFuture) && !future.isDone()) {
-                CompletableFuture<Boolean> end = new CompletableFuture<>();
-                poll(future, end, ApplicationLoader.current().timer(POLL));
-                var unused = keep.apply(end);
+                FollowedFuture.follow(future, key, keep);
             }
-        } else if (result != null && isLazy(result.getClass())) {
+        } else if (result != null && isLazyResult(result)) {
+            reject(result, key, problems);
+        }
+        return result;
+    }
+
+    /** A {@link Callable} of a named class is data, such as a job from a queue. */
+    private static boolean isLazyResult(Object result) {
+        Class<?> type = result.getClass();
+        return IS_LAZY.get(type) || (result instanceof Callable && (type.isSynthetic() || type.isAnonymousClass()));
+    }
+
+    /** Leaves a stream open if the application has accepted the problem. */
+    private static void reject(Object result, LockKey key, Problems problems) {
+        try {
             problems.report(
                     LockProblem.LAZY_RESULT,
                     key.name(),
                     new Detail(result.getClass().getName()));
+        } catch (RuntimeException rejection) {
+            if (result instanceof BaseStream<?, ?> stream) {
+                try {
+                    stream.close();
+                } catch (RuntimeException failure) {
+                    rejection.addSuppressed(failure);
+                }
+            }
+            throw rejection;
         }
-        return result;
     }
 
     /**
@@ -129,16 +159,5 @@ public final class ActionResults {
                         && Stream.of(type.getInterfaces())
                                 .noneMatch(each -> Future.class.isAssignableFrom(each)
                                         || CompletionStage.class.isAssignableFrom(each)));
-    }
-
-    /** A plain future has no callback. */
-    private static void poll(Future<?> future, CompletableFuture<Boolean> end, Executor afterPause) {
-        afterPause.execute(() -> {
-            if (future.isDone()) {
-                end.complete(true);
-            } else {
-                poll(future, end, afterPause);
-            }
-        });
     }
 }

@@ -189,7 +189,7 @@ public final class AnnotatedLock {
         }
     }
 
-    /** Whether the blocking call has proceeded to the method or its inner advice. */
+    /** Whether the call has proceeded to the method or its inner advice. */
     public boolean hasBegun() {
         return hasBegun;
     }

@@ -27,7 +27,8 @@ public final class AnnotatedLocks {
     private final Map<LockHandle, AnnotatedLock> byHandle = new ConcurrentHashMap<>();
     private final OpenTransactions transactions = new OpenTransactions();
     private final KeptHandles kept = new KeptHandles(this);
-    private final OpenHandles open = new OpenHandles(kept);
+    private final OpenHandles open = new OpenHandles(kept, this::holdsExclusively);
+    private final UnfinishedStages stages = new UnfinishedStages(this);
 
     @SuppressWarnings("ThreadLocalUsage") // each application has its own
     private final ThreadLocal<@Nullable RetainedLocks> retained = new ThreadLocal<>();
@@ -58,7 +59,7 @@ public final class AnnotatedLocks {
         return lock;
     }
 
-    /** Whether the handle belongs to a blocking call that has not returned. */
+    /** Whether the handle belongs to a call whose method is running on its thread. */
     public boolean isRunning(LockHandle handle) {
         AnnotatedLock lock = byHandle.get(handle);
         return lock != null && lock.isRunning();
@@ -78,6 +79,10 @@ public final class AnnotatedLocks {
 
     public OpenHandles open() {
         return open;
+    }
+
+    public UnfinishedStages stages() {
+        return stages;
     }
 
     public void remove(AnnotatedLock lock) {
@@ -169,6 +174,12 @@ public final class AnnotatedLocks {
                 .forEach(
                         handle -> handle.keys().stream().filter(wanted).forEach(key -> byKey.put(key, handle.of(key))));
         return List.copyOf(byKey.values());
+    }
+
+    /** Whether an exclusive call in this thread's context has a valid lock for the key. */
+    private boolean holdsExclusively(LockKey key) {
+        return of(LockContext.current().handles(key)).stream()
+                .anyMatch(lock -> lock.isExclusive() && lock.handle().isValid());
     }
 
     private List<AnnotatedLock> of(List<LockHandle> handles) {

@@ -6,18 +6,17 @@ import io.distlock.lock.engine.Acquisition;
 import io.distlock.lock.engine.LossWatch;
 import io.distlock.lock.interceptor.database.AdvisoryLocks;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The handles that cover the transactions which their thread begins, whether or not they are bound. A handle stops doing so when it is
  * closed or bound to another thread, or when its {@linkplain #beginTask task} ends. A lost one also stops after one lease, or when the
- * thread acquires one of its keys again.
+ * thread gets another such handle with all its keys. It does not cover work under exclusive calls that hold all its keys.
  *
  * <p>A thread can hold thousands, so a transaction takes only the latest into its {@link KeptHandles}, and one watch rules out the loss of
  * the others. Thread-safe.
@@ -40,9 +39,11 @@ public final class OpenHandles {
 
     private final AtomicLong count = new AtomicLong();
     private final KeptHandles kept;
+    private final Predicate<LockKey> isHeldByCall;
 
-    OpenHandles(KeptHandles kept) {
+    OpenHandles(KeptHandles kept, Predicate<LockKey> isHeldByCall) {
         this.kept = kept;
+        this.isHeldByCall = isHeldByCall;
     }
 
     /**
@@ -69,9 +70,8 @@ public final class OpenHandles {
      */
     public void requireOlderNotLost() {
         OfThread handles = ofThread.get();
-        LockHandle lost = handles == null ? null : handles.olderLost();
-        if (lost != null) {
-            lost.requireValid();
+        if (handles != null) {
+            handles.olderLost().stream().filter(this::applies).forEach(LockHandle::requireValid);
         }
     }
 
@@ -80,11 +80,16 @@ public final class OpenHandles {
         return ofThread.get() != null;
     }
 
-    /** @param own an acquisition of the handle that is no reentry */
+    /**
+     * Adds a handle in place of the lost ones whose keys it has, as for a leader that campaigns after its loss.
+     *
+     * @param own the acquisition of the handle with which the cover ends
+     */
     void add(LockHandle handle, Acquisition own) {
         OfThread present = current();
         OfThread handles = present == null ? new OfThread() : present;
         Open open = new Open(count.incrementAndGet(), handle);
+        handles.removeLostWithin(handle.keys());
         handles.add(open);
         ofThread.set(handles);
         own.onLeave(() -> {
@@ -93,19 +98,16 @@ public final class OpenHandles {
         });
     }
 
-    /** Removes the lost handles whose keys the thread has acquired again, as a leader does that campaigns after its loss. */
-    void replace(List<Acquisition> acquisitions) {
-        OfThread handles = ofThread.get();
-        if (handles != null) {
-            acquisitions.forEach(each -> handles.removeIfLost(each.key()));
-            removeIfEmpty(handles);
-        }
-    }
-
     /** Returns the handles to keep for a transaction that has just begun. */
     List<LockHandle> latest() {
         OfThread handles = current();
-        return handles == null ? List.of() : handles.latest();
+        return handles == null
+                ? List.of()
+                : handles.latest().stream().filter(this::applies).toList();
+    }
+
+    private boolean applies(LockHandle handle) {
+        return handle.isValid() || !handle.keys().stream().allMatch(isHeldByCall);
     }
 
     private @Nullable OfThread current() {
@@ -128,7 +130,6 @@ public final class OpenHandles {
 
         private final NavigableMap<Long, Open> all = new TreeMap<>();
         private final NavigableMap<Long, Open> lost = new TreeMap<>();
-        private final Map<LockKey, Open> byKey = new HashMap<>();
 
         /** Watches those that are not in {@link #lost}. */
         private LossWatch watch = new LossWatch();
@@ -138,24 +139,23 @@ public final class OpenHandles {
 
         synchronized void add(Open open) {
             all.put(open.number(), open);
-            open.handle().keys().forEach(key -> byKey.put(key, open));
             watch.add(open.handle());
         }
 
         synchronized void remove(Open open) {
             all.remove(open.number());
             lost.remove(open.number());
-            open.handle().keys().forEach(key -> byKey.remove(key, open));
             if (all.isEmpty()) {
                 watch = new LossWatch();
             }
         }
 
-        synchronized void removeIfLost(LockKey key) {
-            Open open = byKey.get(key);
-            if (open != null && !open.handle().isValid()) {
-                remove(open);
-            }
+        synchronized void removeLostWithin(List<LockKey> keys) {
+            findLosses();
+            lost.values().stream()
+                    .filter(open -> keys.containsAll(open.handle().keys()))
+                    .toList()
+                    .forEach(this::remove);
         }
 
         synchronized void removeAfter(long number) {
@@ -182,10 +182,9 @@ public final class OpenHandles {
             return latest;
         }
 
-        synchronized @Nullable LockHandle olderLost() {
+        synchronized List<LockHandle> olderLost() {
             findLosses();
-            Map.Entry<Long, Open> entry = lost.floorEntry(older);
-            return entry == null ? null : entry.getValue().handle();
+            return lost.headMap(older, true).values().stream().map(Open::handle).toList();
         }
 
         synchronized boolean isEmpty() {
