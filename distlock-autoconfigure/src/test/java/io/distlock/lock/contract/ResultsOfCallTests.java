@@ -253,16 +253,18 @@ class ResultsOfCallTests {
         work.complete("done");
     }
 
-    @Test
-    void callerThatHasSeenTheResultFindsTheLockFree() {
+    @ParameterizedTest
+    @EnumSource
+    void callerThatHasSeenTheResultFindsTheLockFree(Manager manager) {
+        LockManager locks = manager.locks();
         LockRequest atOnce = request.withWaitTime(Duration.ZERO);
         for (int i = 0; i < 20; i++) {
-            shop.locks.call(atOnce, () -> new FutureTask<>(() -> "done")).run();
+            locks.call(atOnce, () -> new FutureTask<>(() -> "done")).run();
         }
-        assertThat(isLocked(Manager.BEAN)).isFalse();
+        assertThat(isLocked(manager)).isFalse();
 
-        OwnFuture own = shop.locks.call(atOnce, OwnFuture::new);
-        CompletableFuture<String> next = own.thenApply(value -> shop.locks.call(atOnce, () -> value));
+        OwnFuture own = locks.call(atOnce, OwnFuture::new);
+        CompletableFuture<String> next = own.thenApply(value -> locks.call(atOnce, () -> value));
         own.complete("done");
         assertThat(next).isCompletedWithValue("done");
     }

@@ -156,6 +156,7 @@ public final class LockEngine implements PlainLockManager, AutoCloseable {
 
     @Override
     public boolean isLocked(LockKey key) {
+        FollowedFuture.releaseFinished(List.of(key));
         try {
             return Waits.join(Stages.start(() -> store().inspect(key)).toCompletableFuture())
                     .isPresent();
@@ -245,6 +246,7 @@ public final class LockEngine implements PlainLockManager, AutoCloseable {
     // ---- acquiring
 
     private Optional<LockHandle> enterAgain(LockRequest request) {
+        FollowedFuture.releaseFinished(request.keys());
         boolean offered =
                 switch (request.mode()) {
                     case EXCLUSIVE -> true;

@@ -57,11 +57,6 @@ public interface PlainLockManager extends LockManager {
                 outcome.completeExceptionally(thrown);
             }
         });
-        var unused = outcome.whenComplete((value, failure) -> {
-            if (outcome.isCancelled() && ActionResults.isStoppable(work)) {
-                ActionResults.cancel(work);
-            }
-        });
         return outcome;
     }
 }
