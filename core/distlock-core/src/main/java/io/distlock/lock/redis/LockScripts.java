@@ -48,6 +48,15 @@ final class LockScripts {
                 arguments(command));
     }
 
+    /** A retry renews the grant, because {@link #acquire} would issue new tokens. */
+    RepeatableGrant<AcquireResult> repeatable(AcquireCommand command) {
+        return new RepeatableGrant<>(
+                new RepeatableGrant.Claim(command.key(), command.owner()),
+                List.<Object>of(command.lease(), command.tokens(), command.shared()),
+                first -> renew(List.of(new Renewal(command.key(), command.owner(), command.lease())))
+                        .map(results -> stillGranted(first, results.get(0))));
+    }
+
     /** One script for locks whose keys share a group. It answers fewer results than commands if one of the locks is busy. */
     ScriptCall<List<AcquireResult>> acquireTogether(List<AcquireCommand> commands) {
         return together(
@@ -203,6 +212,17 @@ final class LockScripts {
                     number(reply, 1), number(reply, 2), number(reply, 3) != 0, command.lease());
         }
         return new AcquireResult.Busy(Duration.ofMillis(Math.max(1, number(reply, 1))));
+    }
+
+    private static Optional<AcquireResult> stillGranted(AcquireResult first, RenewalResult renewal) {
+        if (renewal.isLost() || !(first instanceof AcquireResult.Granted granted)) {
+            return Optional.empty();
+        }
+        return Optional.of(new AcquireResult.Granted(
+                granted.firstToken(),
+                granted.lastToken(),
+                renewal == RenewalResult.RENEWED_CONTENDED,
+                granted.lease()));
     }
 
     private static List<AcquireResult> acquiredTogether(List<?> reply, List<AcquireCommand> commands) {

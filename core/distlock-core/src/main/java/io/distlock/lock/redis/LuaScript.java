@@ -61,6 +61,11 @@ record LuaScript(String name, Duration offer, String text, String sha) {
     record ScriptCall<R>(
             LuaScript script, ScriptOutputType type, String[] keys, String[] args, Function<Object, R> reader) {
 
+        /** The same call, whose reply is converted further. */
+        <T> ScriptCall<T> map(Function<R, T> conversion) {
+            return new ScriptCall<>(script, type, keys, args, reader.andThen(conversion));
+        }
+
         /** The key that says where to send it. */
         String routingKey() {
             return keys[0];

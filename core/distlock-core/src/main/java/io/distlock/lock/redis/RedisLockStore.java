@@ -155,8 +155,11 @@ public final class RedisLockStore implements LockStore {
 
     private CompletionStage<AcquireResult> acquireOne(AcquireCommand command) {
         CallName name = CallName.of("acquire", command.key());
-        CompletableFuture<AcquireResult> result =
-                replicas.grant(name, scripts.acquire(command), answer -> answer instanceof AcquireResult.Granted);
+        CompletableFuture<AcquireResult> result = replicas.grant(
+                name,
+                scripts.acquire(command),
+                answer -> answer instanceof AcquireResult.Granted,
+                scripts.repeatable(command));
         if (!replicas.requiresReplicas()) {
             return result;
         }

@@ -1,6 +1,7 @@
 package io.distlock.lock.redis;
 
 import io.distlock.lock.LockKey;
+import io.distlock.lock.redis.LuaScript.ScriptCall;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.MarkResult;
 import io.distlock.lock.spi.Owner;
@@ -8,6 +9,7 @@ import io.distlock.lock.spi.PublishResult;
 import io.distlock.lock.spi.VersionReading;
 import io.distlock.lock.spi.VersionStore;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -39,10 +41,14 @@ final class RedisVersionStore implements VersionStore {
     /** Where replicas are to confirm a grant, they are to confirm a mark too: a lost one lets a second committer in. */
     @Override
     public CompletionStage<MarkResult> mark(LockKey key, long expected, Owner owner, Duration lease) {
+        ScriptCall<MarkResult> script =
+                scripts.mark(key, expected, owner, lease); // only renews a mark that the owner has
         return replicas.grant(
                 nameOf("mark", key),
-                scripts.mark(key, expected, owner, lease),
-                result -> result instanceof MarkResult.Marked);
+                script,
+                result -> result instanceof MarkResult.Marked,
+                new RepeatableGrant<>(
+                        new RepeatableGrant.Claim(key, owner), expected, first -> script.map(Optional::of)));
     }
 
     @Override

@@ -9,17 +9,22 @@ import io.distlock.lock.redis.RedisConnections.NodeConnection;
 import io.distlock.lock.spi.UnconfirmedGrantException;
 import io.lettuce.core.RedisFuture;
 import java.time.Duration;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms the writes of one connection with one replica, until that connection is lost.
  *
  * <p>{@code WAIT} covers all earlier writes of its connection, and blocks the later commands, so only one is in flight. Responses arrive
  * in order: a write whose response has arrived while a {@code WAIT} has none yet ran before that {@code WAIT}, and shares it.
+ *
+ * <p>The timeout is spent in short slices, between which renewals and releases run. Each slice also waits for the writes since the last
+ * one, which a lagging replica never has. A write therefore also counts as confirmed once a replica has reached the offset that the master
+ * listed after its first slice.
  *
  * <p>Thread-safe; never blocks.
  */
@@ -28,21 +33,27 @@ final class ReplicaConfirmation {
     private static final CallName LISTING = new CallName("listing", "replicas");
     private static final CallName WAITING = new CallName("replication", "a grant");
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
-    private static final CompletableFuture<List<String>> NONE_SILENT = CompletableFuture.completedFuture(List.of());
+    private static final CompletableFuture<Optional<ReplicaListing>> NOT_BEHIND =
+            CompletableFuture.completedFuture(Optional.empty());
+    private static final long SLICES = 10;
+    private static final long SLICE_MILLIS_MIN = 50;
 
     private final NodeConnection master;
     private final RedisCalls calls;
     private final Duration timeout;
+    private final Duration slice;
     private final ReplicaState state;
     private final AtomicReference<CompletableFuture<Void>> latestListing = new AtomicReference<>(DONE);
     private final AtomicReference<Wait> latestWait =
-            new AtomicReference<>(new Wait(CompletableFuture.completedFuture(() -> true), NONE_SILENT));
+            new AtomicReference<>(new Wait(CompletableFuture.completedFuture(() -> true), NOT_BEHIND));
     private volatile boolean disconnected;
 
     ReplicaConfirmation(NodeConnection master, RedisCalls calls, Duration timeout, ReplicaState state) {
         this.master = master;
         this.calls = calls;
         this.timeout = timeout;
+        long millis = timeout.toMillis();
+        this.slice = Duration.ofMillis(Math.min(millis, Math.max(SLICE_MILLIS_MIN, millis / SLICES)));
         this.state = state;
     }
 
@@ -69,74 +80,86 @@ final class ReplicaConfirmation {
      * Completes when a replica has a write whose response has arrived, or when there is no replica to wait for.
      *
      * @param name the call that has written
-     * @return fails with {@link UnconfirmedGrantException} if the replicas are online and silent
+     * @param position the same for all attempts to confirm one write
+     * @return fails with {@link UnconfirmedGrantException} if the replicas are online and do not have the write within the timeout
      */
-    CompletionStage<Void> confirm(CallName name) {
-        if (!state.waits()) {
-            return DONE;
-        }
-        return silentReplicas().thenAccept(silent -> {
-            if (!silent.isEmpty()) {
-                throw new UnconfirmedGrantException(
-                        ("No Redis replica has confirmed %s within %s, although the master lists %s as online; check the"
-                                        + " replication, or see distlock.redis.wait-for-replicas")
-                                .formatted(name, ReadableDuration.of(timeout), String.join(" and ", silent)));
-            }
-        });
+    CompletionStage<Void> confirm(CallName name, Position position) {
+        return state.waits() ? confirm(name, position, System.nanoTime(), state.isJoining()) : DONE;
     }
 
     void disconnected() {
         disconnected = true;
     }
 
-    private CompletionStage<List<String>> silentReplicas() {
+    /** A replica that has disconnected, or that is still synchronizing, fails no grant. */
+    private CompletionStage<Void> confirm(CallName name, Position position, long startNanos, boolean joining) {
+        return nextSlice().thenCompose(behind -> {
+            if (behind.isEmpty()) {
+                return DONE;
+            }
+            ReplicaListing listing = behind.get();
+            if (!listing.isMaster()) {
+                throw new LockStoreException("Redis became a replica before a grant was replicated");
+            }
+            if (!listing.loaded().isEmpty() && position.isReplicated(listing)) {
+                state.confirmed();
+                return DONE;
+            }
+            if (!listing.online().isEmpty()
+                    && Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout) < 0) {
+                return confirm(name, position, startNanos, joining);
+            }
+            state.listedAfterTimeout(listing);
+            if (joining || listing.loaded().isEmpty()) {
+                return DONE;
+            }
+            throw new UnconfirmedGrantException(
+                    ("No Redis replica has confirmed %s within %s, although the master lists %s as online; check the"
+                                    + " replication, or see distlock.redis.wait-for-replicas")
+                            .formatted(name, ReadableDuration.of(timeout), String.join(" and ", listing.loaded())));
+        });
+    }
+
+    private CompletionStage<Optional<ReplicaListing>> nextSlice() {
         Wait last = latestWait.get();
         if (!last.command().isDone()) { // another thread is sending it
-            return last.command().thenCompose(sent -> silentReplicas());
+            return last.command().thenCompose(sent -> nextSlice());
         }
         if (!last.command().join().getAsBoolean()) {
-            return last.silent();
+            return last.behind();
         }
         Wait next = new Wait(new CompletableFuture<>(), new CompletableFuture<>());
         if (!latestWait.compareAndSet(last, next)) {
-            return silentReplicas();
+            return nextSlice();
         }
-        var unused = calls.<List<String>>run(WAITING, timeout, call -> unlessRejected(send(call, next), NONE_SILENT)
-                        .thenApply(this::requireSameConnection))
-                .whenComplete(Stages.completing(next.silent()));
+        var unused = calls.<Optional<ReplicaListing>>run(
+                        WAITING, slice, call -> unlessRejected(send(call, next), NOT_BEHIND)
+                                .thenApply(this::requireSameConnection))
+                .whenComplete(Stages.completing(next.behind()));
         next.command().complete(() -> true); // if it could not be sent
-        return next.silent();
+        return next.behind();
     }
 
-    private CompletionStage<List<String>> send(Call<?> call, Wait wait) {
-        boolean joining = state.isJoining();
-        RedisFuture<Long> command = master.commands().waitForReplication(1, timeout.toMillis());
-        CompletionStage<List<String>> silent = call.track(master, command).thenCompose(replicas -> {
-            if (replicas > 0) {
-                state.confirmed();
-                return NONE_SILENT;
-            }
-            return list(call).thenApply(listing -> afterTimeout(listing, joining));
-        });
+    private CompletionStage<Optional<ReplicaListing>> send(Call<?> call, Wait wait) {
+        RedisFuture<Long> command = master.commands().waitForReplication(1, slice.toMillis());
+        CompletionStage<Optional<ReplicaListing>> behind = call.track(master, command)
+                .thenCompose(replicas -> {
+                    if (replicas > 0) {
+                        state.confirmed();
+                        return NOT_BEHIND;
+                    }
+                    return list(call).thenApply(Optional::of);
+                });
         wait.command().complete(command::isDone);
-        return silent;
-    }
-
-    /** A replica that has disconnected, or that is still synchronizing, fails no grant. */
-    private List<String> afterTimeout(ReplicaListing listing, boolean joining) {
-        if (!listing.isMaster()) {
-            throw new LockStoreException("Redis became a replica before a grant was replicated");
-        }
-        state.listedAfterTimeout(listing);
-        return joining ? List.of() : listing.loaded();
+        return behind;
     }
 
     /** The client sends commands again after it has reconnected, where they say nothing about the writes of the lost connection. */
-    private List<String> requireSameConnection(List<String> silent) {
+    private <T> T requireSameConnection(T response) {
         if (disconnected) {
             throw new LockStoreException("The connection to Redis was lost before a grant was replicated");
         }
-        return silent;
+        return response;
     }
 
     private CompletionStage<ReplicaListing> list(Call<?> call) {
@@ -158,7 +181,23 @@ final class ReplicaConfirmation {
      * One {@code WAIT}.
      *
      * @param command completes when the command was sent, with a test of whether its response has arrived
-     * @param silent completes with the addresses of the online replicas if none of them has confirmed, and otherwise with an empty list
+     * @param behind completes with the listing that follows if no replica has confirmed, and is otherwise empty
      */
-    private record Wait(CompletableFuture<BooleanSupplier> command, CompletableFuture<List<String>> silent) {}
+    private record Wait(
+            CompletableFuture<BooleanSupplier> command, CompletableFuture<Optional<ReplicaListing>> behind) {}
+
+    /** The place of one write in the replication stream, known from the first listing after it. Used by one attempt at a time. */
+    static final class Position {
+
+        private volatile @Nullable ReplicaListing first;
+
+        private boolean isReplicated(ReplicaListing listing) {
+            ReplicaListing known = first;
+            if (known == null) {
+                known = listing;
+                first = listing;
+            }
+            return listing.hasReplicated(known);
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.distlock.lock.redis;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -11,8 +12,17 @@ import java.util.stream.Collectors;
  *
  * @param online the addresses of the replicas that the server lists as online
  * @param loaded those among them that have acknowledged an offset; Redis lists a replica as online while it still loads its snapshot
+ * @param replicationId names the history in which the offsets count
+ * @param written the offset of the server
+ * @param acknowledged the highest offset of an online replica, or -1
  */
-record ReplicaListing(boolean isMaster, List<String> online, List<String> loaded) {
+record ReplicaListing(
+        boolean isMaster,
+        List<String> online,
+        List<String> loaded,
+        String replicationId,
+        long written,
+        long acknowledged) {
 
     private static final Pattern REPLICA = Pattern.compile("^slave\\d+:(.*)$", Pattern.MULTILINE);
 
@@ -28,7 +38,25 @@ record ReplicaListing(boolean isMaster, List<String> online, List<String> loaded
                 online.stream()
                         .filter(replica -> !"0".equals(replica.get("offset")))
                         .map(ReplicaListing::address)
-                        .toList());
+                        .toList(),
+                value(info, "master_replid:").orElse(""),
+                value(info, "master_repl_offset:").map(Long::parseLong).orElse(Long.MAX_VALUE),
+                online.stream()
+                        .mapToLong(replica -> Long.parseLong(replica.getOrDefault("offset", "-1")))
+                        .max()
+                        .orElse(-1));
+    }
+
+    /** Whether an online replica has all that the server had written at an earlier listing. */
+    boolean hasReplicated(ReplicaListing earlier) {
+        return replicationId.equals(earlier.replicationId) && acknowledged >= earlier.written;
+    }
+
+    private static Optional<String> value(String info, String prefix) {
+        return info.lines()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .findFirst();
     }
 
     private static Map<String, String> fields(String line) {

@@ -7,6 +7,7 @@ import java.time.Duration;
  * which a failover loses a grant, but does not close it: Redis may still promote a replica that did not have the grant.
  *
  * <p>A {@code WAIT} delays the later commands on the store's connection, so keep the {@link #timeout()} well below the command timeout.
+ * Under {@link #connected}, the timeout is spent in up to ten slices, between which those commands run.
  * Under {@link #atLeast} and {@link #majority}, renewals wait too, and every attempt fails while replicas are missing. Immutable.
  */
 public sealed interface ReplicaPolicy {

@@ -53,6 +53,14 @@ final class ReplicaWait {
                 : run(name, script, isGrant);
     }
 
+    /** Runs such a script for one key, whose retry can continue an unconfirmed grant. */
+    <R> CompletableFuture<R> grant(
+            CallName name, ScriptCall<R> script, Predicate<R> isGrant, RepeatableGrant<R> repeatable) {
+        return policy instanceof ReplicaPolicy.Connected
+                ? connected.run(name, script, isGrant, repeatable)
+                : run(name, script, isGrant);
+    }
+
     /** Runs a script that renews grants, which waits only if the policy {@linkplain #requiresReplicas requires replicas}. */
     <R> CompletableFuture<R> renew(CallName name, ScriptCall<R> script) {
         return run(name, script, reply -> true);

@@ -205,6 +205,81 @@ class ConnectedReplicasIT {
     }
 
     @Test
+    void replicaThatLagsBeyondTheTimeoutConfirmsGrantsAndMarks() {
+        replicate();
+        RedisLockStore store = open(BRIEF);
+        Duration waitTime = Duration.ofSeconds(20);
+        VersionedResource resource = VersionEngine.create(store.versions().orElseThrow())
+                .resource(KEY, VersionOptions.defaults().withWaitTime(waitTime).withLeaseTime(TestTimeout.LIMIT));
+        try (LockEngine engine = LockEngine.start(store)) {
+            link.delay(Duration.ofMillis(150));
+
+            LockHandle lock = engine.acquire(WAITING.withWaitTime(waitTime));
+
+            assertThat(replica.command("GET", "distlock:{" + KEY + "}")).contains("|" + lock.fencingToken() + "|");
+            assertThat(engine.tryAcquire(
+                            LockRequest.of("price").withMode(LockMode.READ).withWaitTime(waitTime)))
+                    .isPresent();
+            assertThat(engine.tryAcquire(
+                            LockRequest.keys("stock", List.of(1, 2)).withWaitTime(waitTime)))
+                    .isPresent();
+            assertThat(resource.mark(resource.read()).isValid()).isTrue();
+        }
+    }
+
+    @Test
+    void retryKeepsTheTokenAndRenewsTheLease() throws Exception {
+        replicate();
+        RedisLockStore store = open(BRIEF);
+        Owner owner = owner("p1");
+        String record = "distlock:{" + KEY + "}";
+        link.pause();
+        assertThat(failureOf(acquire(store, owner))).isInstanceOf(UnconfirmedGrantException.class);
+        String written = master.command("GET", record);
+        master.command("PEXPIRE", record, Long.toString(LEASE.toMillis() / 2));
+        long shortened = Long.parseLong(master.command("PEXPIRETIME", record));
+
+        assertThat(failureOf(acquire(store, owner))).isInstanceOf(UnconfirmedGrantException.class);
+
+        assertThat(master.command("GET", record)).isEqualTo(written);
+        assertThat(Long.parseLong(master.command("PEXPIRETIME", record))).isGreaterThan(shortened);
+    }
+
+    @Test
+    void retryOfAGrantThatWasLostAcquiresAgain() throws Exception {
+        replicate();
+        RedisLockStore store = open(BRIEF);
+        Owner owner = owner("p1");
+        link.pause();
+        assertThat(failureOf(acquire(store, owner))).isInstanceOf(UnconfirmedGrantException.class);
+        master.command("DEL", "distlock:{" + KEY + "}");
+        assertThat(failureOf(acquire(store, owner("p2")))).isInstanceOf(UnconfirmedGrantException.class);
+        link.resume();
+
+        assertThat(answer(acquire(store, owner))).isInstanceOf(Busy.class);
+    }
+
+    @Test
+    void renewalPassesAGrantThatWaits() throws Exception {
+        replicate();
+        RedisLockStore store = open(DEFAULTS.withReplicaPolicy(ReplicaPolicy.connected(Duration.ofSeconds(10))));
+        Owner owner = owner("p1");
+        answer(acquire(store, owner));
+        link.pause();
+        CompletionStage<AcquireResult> grant = take(store, 0);
+        awaitBlockedWait();
+
+        assertThat(answer(store.renew(List.of(new Renewal(KEY, owner, LEASE))))).noneMatch(RenewalResult::isLost);
+
+        await().atMost(TestTimeout.LIMIT)
+                .until(() -> calls(master, "wait") >= 3
+                        || grant.toCompletableFuture().isDone());
+        assertThat(grant).isNotDone();
+        link.resume();
+        assertThat(answer(grant)).isInstanceOf(Granted.class);
+    }
+
+    @Test
     void everyKindOfGrantIsRefusedAndReleased() {
         replicate();
         RedisLockStore store = open(BRIEF);
