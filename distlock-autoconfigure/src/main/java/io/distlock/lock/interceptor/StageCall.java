@@ -26,7 +26,7 @@ import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
  * Runs a method that returns a {@link CompletionStage}. A call that {@code @Async} has given a thread of its own waits for the lock there,
  * and works there. Any other caller is not blocked: if the lock comes later, the method is called on another thread, with the caller's
  * lock context and the new lock bound to it. Cancelling the returned future while it waits ends the wait. Later, it cancels the
- * stage of the method only if that can stop the work. Any other completion from outside, such as a timeout, counts as a cancellation.
+ * stage of the method only if that can stop the work.
  * In a transaction that keeps the lock for an earlier call, the caller waits for the stage of that call, and so stays in its transaction.
  *
  * <p>The lock is released when the stage ends. A transaction keeps it longer only if it is active on the thread where the
@@ -187,13 +187,13 @@ final class StageCall {
         }
     }
 
-    /** Passes on the loss of the lock, and a completion from outside if a cancellation stops the work. */
+    /** Passes on the loss of the lock, and a cancellation if that stops the work. After a timeout, the work continues. */
     private void cancelWithResult(CompletionStage<?> stage) {
         result.whenComplete((value, failure) -> {
             if (end.isDone()) {
                 return;
             }
-            if (failure instanceof LockLostException || ActionResults.isStoppable(stage)) {
+            if (failure instanceof LockLostException || (result.isCancelled() && ActionResults.isStoppable(stage))) {
                 ActionResults.cancel(stage);
             } else {
                 warnUnlessItEnds(stage);

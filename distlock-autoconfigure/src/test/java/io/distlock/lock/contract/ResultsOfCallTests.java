@@ -13,6 +13,7 @@ import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.ReleaseTime;
+import io.distlock.lock.concurrent.ThreadLocks;
 import io.distlock.lock.engine.LockEngine;
 import io.distlock.lock.memory.MemoryLockStore;
 import java.time.Duration;
@@ -242,11 +243,11 @@ class ResultsOfCallTests {
 
     @ParameterizedTest
     @EnumSource
-    void completionFromOutsideActsAsACancellation(Manager manager) {
+    void completionFromOutsideLetsTheWorkContinue(Manager manager) {
         CompletableFuture<String> stoppable = Mono.<String>never().toFuture();
 
         manager.locks().call(request, () -> stoppable).completeExceptionally(new IllegalStateException());
-        assertThat(stoppable.complete("late")).as("was still running").isFalse();
+        assertThat(stoppable.complete("late")).as("was still running").isTrue();
 
         manager.locks().call(request, () -> work).complete("default");
         assertThat(isLocked(manager)).isTrue();
@@ -267,6 +268,17 @@ class ResultsOfCallTests {
         CompletableFuture<String> next = own.thenApply(value -> locks.call(atOnce, () -> value));
         own.complete("done");
         assertThat(next).isCompletedWithValue("done");
+    }
+
+    @Test
+    void unlimitedWaitForAStageOfTheSameTransactionFails() {
+        shop.commit(() -> {
+            var unused = shop.locks.call(request, () -> work);
+
+            assertThatThrownBy(() -> ThreadLocks.of(shop.locks).get(request).lock())
+                    .isInstanceOf(LockNotAcquiredException.class);
+            work.complete("done");
+        });
     }
 
     @Test

@@ -382,6 +382,7 @@ class HandlesInTransactionsTests {
         CompletableFuture<String> work = new CompletableFuture<>();
 
         commit(() -> {
+            locks.run(STOCK, () -> {}); // a grant that arrives later would move the first call out of the transaction
             CompletableFuture<String> first =
                     stages.run(() -> stages.run(() -> work).thenCombine(stages.run(() -> work), String::concat));
             CompletableFuture<String> sibling = stages.run(() -> work);

@@ -75,7 +75,7 @@ public final class ActionResults {
             if (isReplaceable(stage.getClass(), action.getClass())) {
                 CompletableFuture<?> outcome = keep.apply(stage);
                 var unused = outcome.whenComplete((value, failure) -> {
-                    if (isStoppable(stage) && !hasEnded(stage)) { // completed from outside, as by a timeout
+                    if (outcome.isCancelled() && isStoppable(stage) && !hasEnded(stage)) {
                         cancel(stage);
                     }
                 });

@@ -87,7 +87,7 @@ public enum ReturnKind {
     private static boolean isLazy(Class<?> type) {
         return CompletionStage.class.isAssignableFrom(type)
                 || LAZY.stream().anyMatch(lazy -> lazy.isAssignableFrom(type))
-                || ActionResults.isLazy(type)
+                || (ActionResults.isLazy(type) && !type.getName().startsWith("kotlinx.")) // see KotlinResults
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
     }
 }

@@ -314,6 +314,12 @@ final class SecondSession {
         return new StoredEntity(row, true, false, Map.of());
     }
 
+    /** Hibernate's snapshot has the key of a reference, whether or not its target is hidden. */
+    private boolean hasKey(EarlierEntity original, int reference) {
+        Object[] row = original.persister().getDatabaseSnapshot(original.entry().getId(), second);
+        return row != null && row[reference] != null;
+    }
+
     private StoredEntity stateOf(EarlierEntity original, Object copy) {
         EntityPersister persister = original.persister();
         Type[] types = persister.getPropertyTypes();
@@ -333,7 +339,7 @@ final class SecondSession {
                         .initializeLazyProperty(persister.getPropertyNames()[i], copy, second);
             }
             Object kept = keepHidden(types[i], loaded[i], row[i]);
-            if (kept != null) {
+            if (kept != null && (row[i] != null || hasKey(original, i))) {
                 row[i] = kept;
             }
         }

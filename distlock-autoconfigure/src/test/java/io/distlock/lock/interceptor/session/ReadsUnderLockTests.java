@@ -83,6 +83,34 @@ class ReadsUnderLockTests {
     }
 
     @Test
+    void referenceThatARivalHasRemovedStaysRemovedAlthoughItsTargetIsHidden() {
+        shop.inView(() -> {
+            Purchase purchase = entities.find(Purchase.class, 1);
+            shop.jdbc.update("update purchase set buyer_id = null");
+            shop.jdbc.update("update buyer set closed = true");
+
+            acquireFor(purchase);
+            shop.inTransaction(() -> purchase.scans++);
+        });
+
+        assertThat(shop.number("select count(buyer_id) from purchase")).isZero();
+    }
+
+    @Test
+    void lazyReferenceThatARivalHasPointedAtAHiddenRowIsKept() {
+        shop.inView(() -> {
+            Purchase purchase = entities.find(Purchase.class, 1);
+            shop.jdbc.update("update buyer set closed = true where id = 2");
+            shop.jdbc.update("update purchase set payer_id = 2 where id = 1");
+
+            acquireFor(purchase);
+            shop.inTransaction(() -> purchase.scans++);
+        });
+
+        assertThat(shop.number("select count(payer_id) from purchase")).isOne();
+    }
+
+    @Test
     void eagerReferenceThatARivalHasChangedIsLoaded() {
         shop.inView(() -> {
             Purchase purchase = entities.find(Purchase.class, 1);
@@ -224,6 +252,9 @@ class ReadsUnderLockTests {
 
         @ManyToOne
         Buyer buyer;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        Buyer payer;
 
         @Override
         public boolean equals(Object other) {
