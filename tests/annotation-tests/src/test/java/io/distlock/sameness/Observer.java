@@ -2,7 +2,7 @@ package io.distlock.sameness;
 
 import java.util.List;
 
-/** Is told what a request does. By default, it does not interfere. */
+/** Observes the steps of a request. By default, it does not interfere. */
 interface Observer {
 
     Observer NONE = new Observer() {};
